@@ -68,6 +68,7 @@ final class LimitsCommand implements Callable<Integer> {
         TextTable table = new TextTable("limit, ms", "count", "p50", "p90", "p99", "p99.9", "max");
         add(table, found, "fdatasync of 1 KiB", limits.sync(KIBI));
         add(table, found, "fdatasync of 64 KiB", limits.sync(64 * KIBI));
+        add(table, found, "the same in a new file", limits.syncNew(64 * KIBI));
         add(table, found, "loopback round trip of 1 KiB", limits.loopback());
         add(table, found, "the same, answered when durable", limits.durableLoopback());
         add(table, found, "pipe round trip of 1 KiB", limits.pipe());

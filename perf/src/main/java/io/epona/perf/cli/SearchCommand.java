@@ -1,9 +1,15 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.load.Stock;
+import io.epona.perf.provider.Connector;
 import io.epona.perf.provider.FreePort;
 import io.epona.perf.provider.Target;
+import io.epona.perf.workload.Content;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -31,10 +37,12 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description =
                 "Fills a queue of a broker of Epona that is started for it, and measures how long its HTTP interface takes"
-                        + " to find messages there: one by its id, and ten by a property that is indexed.")
+                        + " to find messages there: one by its id, and ten by a property that is indexed. Then a consumer"
+                        + " selects ten by that property.")
 final class SearchCommand implements Callable<Integer> {
-    private static final String PROPERTY = "customer";
+    private static final String PROPERTY = Content.CUSTOMER;
     private static final int PER_CUSTOMER = 10;
+    private static final int CONSUMERS = 5;
     private static final double NS_PER_MS = 1e6;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -103,6 +111,7 @@ final class SearchCommand implements Callable<Integer> {
             }
             add(figures, "by id", byId);
             add(figures, "by property", byProperty);
+            add(figures, "by a consumer", consume(opened.connector(false), customers));
             output.tell("epona-perf-search/1", spec, figures, opened.describe(), target.data());
         }
         return ExitCode.DONE;
@@ -112,6 +121,32 @@ final class SearchCommand implements Callable<Integer> {
         figures.put(what + " p50, ms", histogram.getValueAtPercentile(50) / NS_PER_MS);
         figures.put(what + " p99, ms", histogram.getValueAtPercentile(99) / NS_PER_MS);
         figures.put(what + " max, ms", histogram.getMaxValue() / NS_PER_MS);
+    }
+
+    /** How long consumers take, one after the other, each for the messages of one of the last customers. */
+    private static Histogram consume(Connector connector, long customers) throws Exception {
+        Histogram times = new Histogram(3);
+        try (Connection connection = connector.connect();
+                Session session = connection.createSession()) {
+            connection.start();
+            for (long customer = Math.max(0, customers - CONSUMERS); customer < customers; customer++) {
+                long startNs = System.nanoTime();
+                receiveAll(session, PROPERTY + " = " + customer);
+                times.recordValue(System.nanoTime() - startNs);
+            }
+        }
+        return times;
+    }
+
+    private static void receiveAll(Session session, String selector) throws JMSException, CommandException {
+        try (MessageConsumer consumer = session.createConsumer(session.createQueue("perf_stock"), selector)) {
+            for (int i = 0; i < PER_CUSTOMER; i++) {
+                if (consumer.receive(TIMEOUT.toMillis()) == null) {
+                    throw new CommandException(
+                            ExitCode.NOT_VERIFIED, "too few were received: selector=" + selector + " count=" + i, null);
+                }
+            }
+        }
     }
 
     /** Returns how many nanoseconds it took. */

@@ -91,6 +91,12 @@ final class WorkloadOptions {
             description = "Values of JMSXGroupID, in turn; 0: none (default: ${DEFAULT-VALUE}).")
     private int groups;
 
+    @Option(
+            names = "--customers",
+            defaultValue = "0",
+            description = "Values of the property customer, in turn; 0: none (default: ${DEFAULT-VALUE}).")
+    private int customers;
+
     @Option(names = "--selectors", description = "Each consumer selects its share by a property.")
     private boolean usesSelectors;
 
@@ -169,7 +175,7 @@ final class WorkloadOptions {
                     new Sending(producers, ratePerS, window, transaction, !isNonPersistent, limit),
                     new Consuming(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
                     new Places(isTopic, places),
-                    new Content(Sizes.parse(size), priorities, groups),
+                    new Content(Sizes.parse(size), priorities, groups, customers),
                     new Span(ms(warmupS), ms(durationS), messages, isBacklog, ms(drainS)),
                     isXa,
                     cutIntervalS);

@@ -1,5 +1,6 @@
 package io.epona.perf.load;
 
+import io.epona.perf.workload.Content;
 import io.epona.perf.workload.MessagePlan;
 import io.epona.perf.workload.Workload;
 import jakarta.jms.BytesMessage;
@@ -87,6 +88,10 @@ final class Outlet {
         }
         if (plan.hasGroups()) {
             message.setStringProperty(GROUP, "group-" + plan.group(sequence));
+        }
+        int customers = workload.content().customers();
+        if (customers > 0) {
+            message.setLongProperty(Content.CUSTOMER, sequence % customers);
         }
         return message;
     }

@@ -60,6 +60,13 @@ public final class Limits {
         }
     }
 
+    /** The same where nothing was written yet, as in a log that grows: the file system has to find room, and note that. */
+    public Histogram syncNew(int length) throws IOException {
+        try (SyncedFile file = SyncedFile.createHole(directory, length)) {
+            return measure(file::write);
+        }
+    }
+
     /** Bytes a second of writing a file in blocks of a mebibyte, one sync at the end included. */
     public double sequentialBytesPerS() throws IOException {
         Path file = Files.createTempFile(directory, "perf-write", ".tmp");

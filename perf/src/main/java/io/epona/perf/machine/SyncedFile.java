@@ -7,24 +7,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A file of zeros that is written over, block by block, each of them synced. Deleted when closed. For one thread. */
+/** A file that is written block by block, each of them synced. Deleted when closed. For one thread. */
 final class SyncedFile implements AutoCloseable {
     private static final int LENGTH = 16 << 20;
     private static final int FILL_LENGTH = 1 << 20;
+    private static final int HOLE_LENGTH = 1 << 30;
 
     private final Path file;
+    private final boolean isHole;
     private final FileChannel channel;
     private final ByteBuffer block;
     private int position;
 
-    private SyncedFile(Path directory, int blockLength) throws IOException {
+    private SyncedFile(Path directory, int blockLength, boolean isHole) throws IOException {
+        this.isHole = isHole;
         file = Files.createTempFile(directory, "perf-sync", ".tmp");
         channel = FileChannel.open(file, StandardOpenOption.WRITE);
         block = ByteBuffer.allocateDirect(blockLength);
     }
 
+    /** Zeros, which are written over. */
     static SyncedFile create(Path directory, int blockLength) throws IOException {
-        SyncedFile created = new SyncedFile(directory, blockLength);
+        SyncedFile created = new SyncedFile(directory, blockLength, false);
         try {
             created.fill();
             return created;
@@ -32,6 +36,11 @@ final class SyncedFile implements AutoCloseable {
             created.close();
             throw e;
         }
+    }
+
+    /** A file that takes room on the disk only as it is written. */
+    static SyncedFile createHole(Path directory, int blockLength) throws IOException {
+        return new SyncedFile(directory, blockLength, true);
     }
 
     private void fill() throws IOException {
@@ -44,9 +53,12 @@ final class SyncedFile implements AutoCloseable {
 
     /** Returns when the next block is durable. */
     void write() throws IOException {
+        if (isHole && position < block.capacity()) {
+            channel.truncate(0).write(ByteBuffer.allocate(1), HOLE_LENGTH - 1);
+        }
         channel.write(block.clear(), position);
         channel.force(false);
-        position = (position + block.capacity()) % (LENGTH - block.capacity());
+        position = (position + block.capacity()) % ((isHole ? HOLE_LENGTH : LENGTH) - block.capacity());
     }
 
     @Override

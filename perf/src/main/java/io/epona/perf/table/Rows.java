@@ -1,6 +1,7 @@
 package io.epona.perf.table;
 
 import io.epona.perf.table.Goal.Kind;
+import io.epona.perf.workload.Content;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,7 @@ public final class Rows {
                     "12",
                     "messages that are retained and indexed, beside others (durable, window 256)",
                     Row.RUN,
-                    List.of("--window", "256"),
+                    List.of("--window", "256", "--customers", "100000"),
                     List.of(),
                     retention(),
                     List.of(Goal.ratioAtLeast(SENT, 0.9))));
@@ -123,14 +124,18 @@ public final class Rows {
     private static Map<String, List<String>> retention() {
         Map<String, List<String>> variants = new LinkedHashMap<>();
         variants.put("epona, not retained", List.of());
-        variants.put(
-                "epona, retained and indexed",
-                List.of(
-                        "--set",
-                        "destinations.#.retentionMs=3600000",
-                        "--set",
-                        "destinations.#.indexedProperties=customer"));
+        variants.put("epona, retained and indexed", indexed("retentionMs=3600000"));
+        // A log that has reached its limit writes over the files that it drops; until then it needs new ones.
+        variants.put("epona, the same at retentionBytes", indexed("retentionBytes=1610612736"));
         return variants;
+    }
+
+    private static List<String> indexed(String retention) {
+        return List.of(
+                "--set",
+                "destinations.#." + retention,
+                "--set",
+                "destinations.#.indexedProperties=" + Content.CUSTOMER);
     }
 
     private static Map<String, List<String>> groups() {

@@ -9,8 +9,12 @@ import java.util.Map;
  * @param sizes lengths of the bodies
  * @param priorities the priorities, in turn
  * @param groups values of JMSXGroupID, in turn; 0: none
+ * @param customers values of the property {@value #CUSTOMER}, in turn; 0: none
  */
-public record Content(Sizes sizes, List<Integer> priorities, int groups) {
+public record Content(Sizes sizes, List<Integer> priorities, int groups, int customers) {
+    /** A property for a broker to index. */
+    public static final String CUSTOMER = "customer";
+
     /** Checks the ranges. */
     public Content {
         priorities = List.copyOf(priorities);
@@ -18,11 +22,18 @@ public record Content(Sizes sizes, List<Integer> priorities, int groups) {
             throw new IllegalArgumentException("value not allowed: priorities=" + priorities + " allowed=0..9");
         }
         Ranges.require("groups", groups, 0, 1_000_000);
+        Ranges.require("customers", customers, 0, 1_000_000);
+    }
+
+    /** Messages without a customer. */
+    public Content(Sizes sizes, List<Integer> priorities, int groups) {
+        this(sizes, priorities, groups, 0);
     }
 
     void describeTo(Map<String, Object> map) {
         map.put("sizes", sizes.text());
         map.put("priorities", priorities);
         map.put("groups", groups);
+        map.put("customers", customers);
     }
 }

@@ -193,6 +193,7 @@ class PerfCliTest {
                 0,
                 perf("limits", "--duration", "0.02", "--data", directory.toString(), "--json", json.toString()),
                 err.toString());
+        assertTrue(out.toString().contains("the same in a new file"), out.toString());
         assertTrue(out.toString().contains("loopback round trip of 1 KiB"), out.toString());
         assertTrue(Files.exists(json));
     }

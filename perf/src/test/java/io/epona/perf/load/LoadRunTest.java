@@ -53,6 +53,7 @@ class LoadRunTest extends BrokerTest {
                 Arguments.of(
                         "sizes and priorities",
                         small.with(new Content(Sizes.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
+                Arguments.of("customers", small.with(new Content(Sizes.parse("100"), List.of(4), 0, 5))),
                 Arguments.of("groups", small.with(new Content(Sizes.parse("100"), List.of(4), 5))),
                 Arguments.of("open loop", small.with(new Sending(2, 2_000, 0, 0, true, 0))));
     }
