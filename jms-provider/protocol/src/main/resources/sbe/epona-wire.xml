@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/wire-protocol.md says what each one means.
      A field is only ever added at the end of a block, with sinceVersion; an id is never used again. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="11" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="12" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -551,9 +551,11 @@
         <field name="afterMessage" id="4" type="int64" />
         <field name="fromMs" id="5" type="int64" />
         <field name="toMs" id="6" type="int64" />
+        <field name="forget" id="10" type="uint8" sinceVersion="12" />
         <data name="source" id="7" type="shortText" />
         <data name="selector" id="8" type="shortText" />
         <data name="target" id="9" type="shortText" />
+        <data name="name" id="11" type="shortText" sinceVersion="12" />
     </sbe:message>
 
     <!-- Looks for a message of the past by its id, in a destination or, if that is empty, in all of the kind; answered by MessagesHandled, with its number as lastMessage -->

@@ -128,9 +128,11 @@ final class OddAdministration {
                 .afterMessage(values.oneIn(2) ? 0 : values.near(lastMessage))
                 .fromMs(values.near(lastMessage / 1_000))
                 .toMs(values.oneIn(2) ? 0 : values.near(lastMessage / 1_000))
+                .forget((short) (values.oneIn(4) ? 1 : 0))
                 .source(values.oneIn(2) ? messages.queue() : topic())
                 .selector(values.oneIn(2) ? "" : "colour = 1")
                 .target(messages.queue())
+                .name(values.oneIn(2) ? "" : values.name("replay", 2))
                 .encodedLength();
     }
 

@@ -115,15 +115,23 @@ public final class Replays implements RequestHandler {
                 isTopic ? Scope.topic(source) : Scope.queue(source),
                 frame.selector(),
                 frame.target());
+        String nameText = frame.name();
         try {
             connection.permissions().require(Right.ADMINISTER, wanted.source());
             connection.permissions().require(Right.ADMINISTER, Scope.queue(wanted.target()));
             Selector selector = Selectors.parse(wanted.selector());
             requireDestinations(wanted);
-            if (wanted.replay() == 0) {
-                begin(connection, wanted);
-            } else {
+            ReplayName name = new ReplayName(means.state(), wanted, nameText);
+            if (frame.forget() == 1) {
+                name.forget(wanted.replay());
+                answer(connection, wanted.request(), 0, new MessageSweeps.Place(wanted.replay(), 0, 0), true);
+            } else if (wanted.replay() != 0) {
+                name.keep(clock.time());
                 goOn(connection, wanted, selector);
+            } else if (isKnown(name.replay())) {
+                answer(connection, wanted.request(), 1, new MessageSweeps.Place(name.replay(), 0, 0), false);
+            } else {
+                begin(connection, wanted, name);
             }
         } catch (RefusedException e) {
             means.answers().refuse(connection, wanted.request(), e);
@@ -154,7 +162,12 @@ public final class Replays implements RequestHandler {
         }
     }
 
-    private void begin(Connection connection, Wanted wanted) throws RefusedException {
+    private boolean isKnown(long replay) {
+        Producers producers = means.state().producers();
+        return replay != 0 && producers.lastSequence(replay) != 0 && producers.lastSequence(endOf(replay)) != 0;
+    }
+
+    private void begin(Connection connection, Wanted wanted, ReplayName name) throws RefusedException {
         long nowMs = clock.time();
         if (!isDurable) {
             throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
@@ -176,6 +189,7 @@ public final class Replays implements RequestHandler {
         note(endOf(replay), Math.min(replay, last));
         producers.abandon(replay, nowMs);
         producers.abandon(endOf(replay), nowMs);
+        name.give(replay, nowMs);
         connection
                 .permissions()
                 .note(
@@ -228,7 +242,7 @@ public final class Replays implements RequestHandler {
         Producers producers = means.state().producers();
         long replayed = producers.lastSequence(wanted.replay());
         long last = producers.lastSequence(endOf(wanted.replay()));
-        if (replayed == 0 || last == 0) {
+        if (!isKnown(wanted.replay())) {
             throw new RefusedException(
                     ErrorCode.ILLEGAL_STATE,
                     "no such replay, or it was left alone for too long; begin another: replay=" + wanted.replay());

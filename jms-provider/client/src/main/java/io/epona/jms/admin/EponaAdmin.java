@@ -395,8 +395,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException as {@link #replay}
      */
     public long beginReplay(Replay replay) throws JMSException {
-        requireVersion(Protocol.REPLAY_VERSION);
-        return administration.replay(past(replay), Place.START).place().lastMessage();
+        return namedReplay("", replay).begin().number();
     }
 
     /**
@@ -409,28 +408,19 @@ public final class EponaAdmin implements AutoCloseable {
      * @return how many came
      */
     public long continueReplay(Replay replay, long number, LongConsumer progress) throws JMSException {
-        requireVersion(Protocol.REPLAY_VERSION);
-        long count = 0;
-        Place place = new Place(number, 0, 0);
-        boolean isComplete = false;
-        while (!isComplete) {
-            Handled handled = administration.replay(past(replay), place);
-            count += handled.count();
-            place = handled.place();
-            isComplete = handled.isComplete();
-            progress.accept(count);
-        }
-        return count;
+        return namedReplay("", replay).finish(number, progress);
     }
 
-    private static Administration.Past past(Replay replay) {
-        return new Administration.Past(
-                replay.isOfQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC,
-                replay.source(),
-                replay.from().toEpochMilli(),
-                replay.to() == null ? 0 : replay.to().toEpochMilli(),
-                replay.selector(),
-                replay.target());
+    /**
+     * A replay that a program which was ended finds again, without having kept its number.
+     *
+     * @param name tells it from others with the same source, selector and target; empty for one that is not to be found again
+     */
+    public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
+        requireVersion(Protocol.REPLAY_VERSION);
+        Objects.requireNonNull(name, "name");
+        return new NamedReplay(
+                administration, link.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
     }
 
     /**

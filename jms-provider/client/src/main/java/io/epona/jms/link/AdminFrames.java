@@ -125,11 +125,13 @@ final class AdminFrames {
         });
     }
 
-    static Frame replay(int request, Administration.Past past, Administration.Place place) {
+    static Frame replay(int request, Administration.Past past, Administration.Place place, boolean isToBeForgotten) {
         byte[] source = bytes(past.source());
         byte[] selector = bytes(past.selector());
         byte[] target = bytes(past.target());
-        return new Frame(FIXED_LENGTH + source.length + selector.length + target.length, (buffer, offset, header) -> {
+        byte[] name = bytes(past.name());
+        int length = FIXED_LENGTH + source.length + selector.length + target.length + name.length;
+        return new Frame(length, (buffer, offset, header) -> {
             ReplayMessagesEncoder replay = new ReplayMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
             replay.request(request)
                     .kind(past.kind())
@@ -137,9 +139,11 @@ final class AdminFrames {
                     .afterMessage(place.afterMessage())
                     .fromMs(past.fromMs())
                     .toMs(past.toMs())
+                    .forget((short) (isToBeForgotten ? 1 : 0))
                     .putSource(source, 0, source.length)
                     .putSelector(selector, 0, selector.length)
-                    .putTarget(target, 0, target.length);
+                    .putTarget(target, 0, target.length)
+                    .putName(name, 0, name.length);
             return Protocol.HEADER_LENGTH + replay.encodedLength();
         });
     }

@@ -141,8 +141,10 @@ public final class Administration {
      * Messages that came to a queue or topic, and the queue in which they are to come again.
      *
      * @param toMs before when they came, 0 for all until now
+     * @param name by which the broker finds the replay again, empty for none
      */
-    public record Past(DestinationKind kind, String source, long fromMs, long toMs, String selector, String target) {}
+    public record Past(
+            DestinationKind kind, String source, long fromMs, long toMs, String selector, String target, String name) {}
 
     /**
      * Blocks until the broker has begun a replay, or done some of it for good.
@@ -151,8 +153,19 @@ public final class Administration {
      */
     public Handled replay(Past past, Place place) throws JMSException {
         return (Handled) ask(
-                number -> AdminFrames.replay(number, past, place),
+                number -> AdminFrames.replay(number, past, place, false),
                 "replay source=" + past.source() + " target=" + past.target());
+    }
+
+    /**
+     * Blocks until the name of a replay is free for good.
+     *
+     * @param replay the number that the name must stand for, 0 for any
+     */
+    public void forgetReplay(Past past, long replay) throws JMSException {
+        ask(
+                number -> AdminFrames.replay(number, past, new Place(replay, 0, 0), true),
+                "forget replay source=" + past.source() + " target=" + past.target());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.NamedReplay;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.text.PastTime;
 import io.epona.server.demo.Destinations;
@@ -31,11 +32,12 @@ import picocli.CommandLine.Spec;
         description = {
             "Has messages come again that came to a queue or topic in the past, consumed or not, and prints how many.",
             "They are as they were, with the property JMS_Epona_Replayed, ready at once, and do not expire.",
-            "How far back that goes is a matter of the destinations' property retentionMs."
+            "How far back that goes is a matter of the destinations' property retentionMs.",
+            "If it ends early, the same command goes on where it was."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed; go on with --resume", "2:command line not understood"})
+        exitCodeList = {"0:done", "1:failed; the same command goes on", "2:command line not understood"})
 final class MessagesReplayCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
@@ -71,6 +73,9 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
             description = "Goes on with a replay that was ended: its number, with the other options as they were.")
     private Long replay;
 
+    @Option(names = "--anew", description = "Begins at --from even if the same command has ended early before.")
+    private boolean isAnew;
+
     @Mixin
     private AdminOptions options;
 
@@ -85,16 +90,15 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         options.begin();
         Progress progress = new Progress(spec.commandLine().getErr(), "replayed");
         try (EponaAdmin admin = options.connect()) {
-            long number = replay == null ? admin.beginReplay(wanted) : replay;
-            spec.commandLine()
-                    .getErr()
-                    .println("if this ends early, go on by the same command with --resume " + number);
-            spec.commandLine().getErr().flush();
+            // The times count as they were typed: an age is another time with each start.
+            NamedReplay named = admin.namedReplay("--from " + from + " --to " + to, wanted);
+            long number = replay == null ? begin(named) : replay;
+            tell("if this ends early, go on by the same command with --resume " + number);
             progress.start();
             long[] shown = new long[1];
             long count;
             try {
-                count = admin.continueReplay(wanted, number, total -> {
+                count = named.finish(number, total -> {
                     progress.add(total - shown[0]);
                     shown[0] = total;
                 });
@@ -109,11 +113,29 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         return ExitCode.OK;
     }
 
+    private long begin(NamedReplay named) throws JMSException {
+        if (isAnew) {
+            named.forget();
+        }
+        NamedReplay.Start start = named.begin();
+        if (start.isResumed()) {
+            tell("going on where the same command ended, with the times of then; --anew begins again");
+        }
+        return start.number();
+    }
+
+    private void tell(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+
     private Replay wanted(Instant now) throws CommandException {
         String name = AdminOptions.requireName(source);
         boolean isTopic = Destinations.isTopic(source);
         if (isTopic && target == null) {
             throw usage("messages of a topic come again in a queue, so it needs --to-queue: source=" + source);
+        } else if (isAnew && replay != null) {
+            throw usage("--anew begins a replay and --resume goes on with one, give one of them: replay=" + replay);
         } else if (from == null && replay == null) {
             throw usage("since when? --from is missing: source=" + source);
         }

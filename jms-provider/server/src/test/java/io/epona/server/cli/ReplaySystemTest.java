@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.protocol.wire.MessagesHandledDecoder;
+import io.epona.server.proxy.FrameProxy;
 import io.epona.server.shell.ExitCode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Has messages come again by commands. */
 class ReplaySystemTest {
+    private static final String TO_AUDIT = "messages replay queue://orders --from -2h --to-queue audit";
+
     @TempDir
     Path directory;
 
@@ -79,6 +86,43 @@ class ReplaySystemTest {
                 run("messages", "replay", "topic://prices", "--from", "-2h", "--to-queue", "audit")
                         .out());
         assertEquals(5, run("messages", "browse", "queue://audit").out().size());
+    }
+
+    /** Kills a replay to the queue audit whose messages have come, before it hears of that. */
+    private void killReplay() throws Exception {
+        CountDownLatch answers = new CountDownLatch(2);
+        try (FrameProxy proxy = new FrameProxy(URI.create(broker.uri()).getPort())) {
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == MessagesHandledDecoder.TEMPLATE_ID) {
+                    answers.countDown();
+                }
+                return answers.getCount() == 0 ? 0 : frame.limit();
+            });
+            try (CliProcess first = CliProcess.start((TO_AUDIT + " --url " + proxy.uri()).split(" "))) {
+                assertTrue(answers.await(1, TimeUnit.MINUTES), () -> first.err().toString());
+            }
+        }
+    }
+
+    @Test
+    void shouldGoOnWhereTheSameCommandWasKilled() throws Exception {
+        killReplay();
+
+        CliProcess second = run(TO_AUDIT.split(" "));
+
+        assertEquals(List.of("replayed=0"), second.out());
+        assertTrue(second.err().toString().contains("going on where the same command ended"), second.err()::toString);
+        assertEquals(5, run("messages", "browse", "queue://audit").out().size());
+        assertEquals(List.of("replayed=5"), run(TO_AUDIT.split(" ")).out(), "a finished one is not taken up");
+    }
+
+    @Test
+    void shouldBeginAnewIfToldSo() throws Exception {
+        killReplay();
+
+        assertEquals(
+                List.of("replayed=5"), run((TO_AUDIT + " --anew").split(" ")).out());
+        fails(ExitCode.USAGE, "give one of them", (TO_AUDIT + " --anew --resume 1").split(" "));
     }
 
     @Test

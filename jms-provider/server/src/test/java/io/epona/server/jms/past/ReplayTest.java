@@ -10,6 +10,7 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Limits;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.NamedReplay;
 import io.epona.jms.admin.Replay;
 import io.epona.server.jms.SmallSegmentsTest;
 import jakarta.jms.Connection;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -327,5 +329,58 @@ class ReplayTest extends SmallSegmentsTest {
         assertEquals(1, replay(Replay.ofQueue("orders", kept).into("again")));
         assertEquals(List.of(1), indexes("again"));
         assertEquals(List.of(0, 1), indexes("orders"));
+    }
+
+    private NamedReplay named(String name) throws JMSException {
+        return admin.namedReplay(name, Replay.ofQueue("orders", start).into("again"));
+    }
+
+    @Test
+    void shouldKnowAReplayByItsNameUntilItsEndWasHeard() throws Exception {
+        send(0, COUNT);
+        long number = named("repair").begin().number();
+        assertThrows(
+                CancellationException.class,
+                () -> named("repair").finish(number, count -> {
+                    throw new CancellationException();
+                }));
+        send(COUNT, COUNT + 1);
+        restart();
+
+        assertEquals(new NamedReplay.Start(number, true), named("repair").begin());
+        named("repair").finish(number, count -> {});
+
+        assertEquals(range(0, COUNT), indexes("again"));
+        restart();
+        assertFalse(named("repair").begin().isResumed());
+    }
+
+    @Test
+    void shouldTakeNoOtherReplayForTheNamedOne() throws Exception {
+        Replay all = Replay.ofQueue("orders", start).into("again");
+        named("repair").begin();
+        named("").begin();
+
+        assertFalse(named("").begin().isResumed());
+        assertFalse(named("audit").begin().isResumed());
+        for (Replay other : List.of(all.selecting("index = 1"), all.into("orders"), Replay.ofQueue("again", start))) {
+            assertFalse(admin.namedReplay("repair", other).begin().isResumed(), other::toString);
+        }
+        admin.deleteQueue("again", true);
+        admin.createQueue("again");
+        assertFalse(named("repair").begin().isResumed());
+    }
+
+    @Test
+    void shouldKeepTheNameOfANewReplayWhenTheFormerOneIsFinished() throws Exception {
+        long former = named("repair").begin().number();
+        named("repair").forget();
+        NamedReplay.Start second = named("repair").begin();
+
+        named("repair").finish(former, count -> {});
+
+        assertFalse(second.isResumed());
+        assertEquals(
+                new NamedReplay.Start(second.number(), true), named("repair").begin());
     }
 }
