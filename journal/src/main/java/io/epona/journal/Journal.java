@@ -68,6 +68,11 @@ public interface Journal extends AutoCloseable {
     /** All groups before this position have been synced, whatever they were flushed with. Any thread. */
     long syncedPosition();
 
+    /** Has what is written by now synced soon, whatever it was flushed with. What is written meanwhile waits for that. */
+    default void requestSync() {
+        // A journal without files has nothing to sync.
+    }
+
     /**
      * Whether the owner may hand out what the journal tells of. One of several that share a log may find, after it has stood
      * still, that another does; until that is known this is false. Called in every duty cycle; after false the listener is told

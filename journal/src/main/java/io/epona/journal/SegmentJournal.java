@@ -248,6 +248,12 @@ public final class SegmentJournal implements Journal {
         return pipeline.syncedGroupsPosition();
     }
 
+    @Override
+    public void requestSync() {
+        long position = durablePosition();
+        pipeline.execute(() -> pipeline.requestSync(position));
+    }
+
     /** How long a sync took when the journal was opened, in nanoseconds; 0 if that could not be measured. */
     public long syncLatencyNs() {
         return syncLatencyNs;

@@ -185,7 +185,7 @@ final class SegmentPipeline {
     }
 
     /** Thread: has the writer sync the log up to a position, once the owner has flushed that, at whatever level. */
-    private void requestSync(long position) {
+    void requestSync(long position) {
         if (position > requestedPosition) {
             requestedPosition = position;
             syncRequested.run();

@@ -5,11 +5,11 @@ import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.delivery.Expiry;
-import io.epona.broker.delivery.SelectorFilter;
 import io.epona.broker.destination.Requester;
 import io.epona.broker.destination.Selectors;
 import io.epona.broker.destination.Target;
 import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.EntryFilter;
 import io.epona.broker.queue.EntryTraits;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueWalk;
@@ -230,15 +230,18 @@ final class MessageSweeps {
         foundIndexes.clear();
         passedOverCount = 0;
         long bytes = 0;
-        int selectorCost = SelectorFilter.cost(selector);
+        EntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
         while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && walk.next(budget)) {
             EntryChunk chunk = walk.chunk();
             int index = walk.index();
-            if (selector != null) {
-                budget.chargeMessage(chunk.length(index), selectorCost);
+            if (filter != null) {
+                if (!filter.mayMatch(chunk, index, budget)) {
+                    continue;
+                }
+                budget.chargeMessage(chunk.length(index), filter.cost());
             }
-            if (isMeant(chunk, index, selector) && (!isOfDelayed || chunk.dueMs(index) != 0)) {
+            if (isMeant(chunk, index, filter) && (!isOfDelayed || chunk.dueMs(index) != 0)) {
                 foundChunks.add(chunk);
                 foundIndexes.addInt(index);
                 bytes += isMove ? chunk.length(index) : 0;
@@ -246,9 +249,9 @@ final class MessageSweeps {
         }
     }
 
-    private boolean isMeant(EntryChunk chunk, int index, Selector selector) {
+    private boolean isMeant(EntryChunk chunk, int index, EntryFilter filter) {
         boolean isInFlight = chunk.isInFlight(index);
-        if (!isInFlight && deliveries.isExpired(chunk, index) || !deliveries.isSelected(chunk, index, selector)) {
+        if (!isInFlight && deliveries.isExpired(chunk, index) || filter != null && !filter.matches(chunk, index)) {
             return false;
         }
         passedOverCount += isInFlight ? 1 : 0;

@@ -3,7 +3,6 @@ package io.epona.broker.delivery;
 import io.epona.broker.agent.StageTimes;
 import io.epona.broker.destination.Policies;
 import io.epona.broker.index.IndexedLog;
-import io.epona.broker.index.Sieve;
 import io.epona.broker.queue.DispatchResult;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryFilter;
@@ -232,29 +231,12 @@ public final class Deliveries {
 
     /** The messages that a selector selects; null if there is no selector. */
     public EntryFilter filter(Selector selector) {
-        return selector == null ? null : new SelectorFilter(selector, message);
+        return selector == null ? null : new SelectorFilter(selector, log.sieve(selector), message);
     }
 
     /** Whether it is remembered who got the messages of a queue. */
     public boolean isTraced(MessageQueue queue) {
         return policies.trace(queue.fullName()) == Tracking.Trace.ON;
-    }
-
-    /** Tells without reading them which messages a selector may select; null if it cannot. */
-    public Sieve sieve(Selector selector) {
-        return log.sieve(selector);
-    }
-
-    private boolean isSelected(Selector selector) {
-        return selector == null || selector.matches(message.buffer(), message.offset(), message.length());
-    }
-
-    /** Whether a selector selects a message; null selects all. */
-    public boolean isSelected(EntryChunk chunk, int index, Selector selector) {
-        if (selector != null) {
-            message.read(chunk.position(index));
-        }
-        return isSelected(selector);
     }
 
     /** Whether the time of a message has passed, so that it is not to be shown to anybody. */
@@ -303,6 +285,8 @@ public final class Deliveries {
             return null;
         }
         message.read(chunk.position(index));
-        return isSelected(selector) ? message : null;
+        return selector == null || selector.matches(message.buffer(), message.offset(), message.length())
+                ? message
+                : null;
     }
 }

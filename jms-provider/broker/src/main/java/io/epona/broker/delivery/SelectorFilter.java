@@ -1,11 +1,13 @@
 package io.epona.broker.delivery;
 
+import io.epona.broker.index.Sieve;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryFilter;
+import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.selector.Selector;
 
 /** Wants the messages that a selector selects. */
-public record SelectorFilter(Selector selector, MessageReader message) implements EntryFilter {
+record SelectorFilter(Selector selector, Sieve sieve, MessageReader message) implements EntryFilter {
     /** A long selector takes as long as many short ones. */
     private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
 
@@ -16,18 +18,18 @@ public record SelectorFilter(Selector selector, MessageReader message) implement
     }
 
     @Override
+    public boolean mayMatch(EntryChunk chunk, int index, ScanBudget budget) {
+        return sieve.lets(chunk.position(index), chunk.length(index), budget);
+    }
+
+    @Override
     public int cost() {
-        return cost(selector);
+        return selector.text().length() >>> CHARACTERS_PER_UNIT_SHIFT;
     }
 
     /** The selector. */
     @Override
     public String toString() {
         return selector.text();
-    }
-
-    /** @param selector null for none, which costs nothing */
-    public static int cost(Selector selector) {
-        return selector == null ? 0 : selector.text().length() >>> CHARACTERS_PER_UNIT_SHIFT;
     }
 }

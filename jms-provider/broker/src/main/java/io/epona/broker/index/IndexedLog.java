@@ -36,6 +36,9 @@ public final class IndexedLog implements Closeable {
     /** The newest segment is indexed anew once such a part of one is to be read there. */
     private static final int NEW_PARTS = 4;
 
+    /** A log is quiet if it grows by less than such a part of a segment within {@link #PATIENCE_MS}. */
+    private static final int QUIET_PARTS = 64;
+
     private static final long UNKNOWN = -1;
 
     private final Journal journal;
@@ -100,14 +103,17 @@ public final class IndexedLog implements Closeable {
         return new LogWalk(journal, this::find, position, limit, sought);
     }
 
-    /** Tells which messages a selector may select, without reading them; null if indexes do not help. */
+    /** Tells which messages a selector may select, without reading them. */
     public Sieve sieve(Selector selector) {
-        Sought sought = sought(selector);
-        return sought == null ? null : new Sieve(journal, segment -> find(segment, sought));
+        return new Sieve(this, selector);
+    }
+
+    boolean hasIndexes() {
+        return !indexed.isEmpty();
     }
 
     /** Null if the segment has to be read. */
-    private Places find(JournalSegment segment, Sought sought) {
+    Places find(JournalSegment segment, Sought sought) {
         long base = segment.basePosition();
         boolean isWhole = indexed.containsKey(base);
         if (!isWhole && !isYoung(base)) {
@@ -231,23 +237,41 @@ public final class IndexedLog implements Closeable {
         if (!isBusy && !isScheduled && (!missing.isEmpty() || isYoungDue())) {
             isScheduled = true;
             long limit = newest;
+            long end = journal.appendPosition();
             loop.schedule(PATIENCE_MS, () -> {
                 isScheduled = false;
+                syncIfQuiet(end);
                 makeNext(limit);
             });
         }
     }
 
+    /**
+     * A log that is written without syncs, at the level {@code os} or in a cluster, is synced only as its segments end. A busy one
+     * soon gets there, and a sync would hold it up; the end of a quiet one might wait for its index for ever.
+     */
+    private void syncIfQuiet(long formerEnd) {
+        if (journal.syncedPosition() < formerEnd
+                && journal.appendPosition() - formerEnd < journal.segmentLength() / QUIET_PARTS) {
+            journal.requestSync();
+        }
+    }
+
+    /** What is not synced a crash could still exchange. */
+    private boolean isRipe(long base) {
+        return patience.isOver(base) && journal.records(base).end() <= journal.syncedPosition();
+    }
+
     private void makeNext(long limit) {
         forgetDropped();
         Long base = missing.lower(limit);
-        while (base != null && !patience.isOver(base)) {
+        while (base != null && !isRipe(base)) {
             base = missing.lower(base);
         }
         boolean isPossible = !isBusy && journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
-        // What is not synced a crash could still exchange.
-        if (!isPossible || base == null || journal.records(base).end() > journal.syncedPosition()) {
-            if (isPossible && missing.isEmpty() && newest == limit && isYoungDue()) {
+        if (!isPossible || base == null) {
+            boolean isYoungRipe = isYoungDue() && journal.syncedPosition() >= youngDueAt();
+            if (isPossible && missing.isEmpty() && newest == limit && isYoungRipe) {
                 makeYoung();
             } else {
                 schedule();

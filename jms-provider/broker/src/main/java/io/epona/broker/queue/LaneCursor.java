@@ -146,7 +146,9 @@ final class LaneCursor {
     }
 
     private boolean isWanted(Turn turn, EntryChunk candidate, int at) {
-        if (!isReady(candidate, at) || turn.dropIfExpired(candidate, at)) {
+        if (!isReady(candidate, at)
+                || turn.dropIfExpired(candidate, at)
+                || !filter.mayMatch(candidate, at, turn.budget())) {
             return false;
         }
         turn.budget().chargeMessage(candidate.length(at), filter.cost());

@@ -199,6 +199,11 @@ final class ReplicatedJournal implements Journal {
     }
 
     @Override
+    public void requestSync() {
+        files.requestSync();
+    }
+
+    @Override
     public Durations syncTimes() {
         return files.syncTimes();
     }

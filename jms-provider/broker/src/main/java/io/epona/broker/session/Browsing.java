@@ -5,9 +5,8 @@ import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.delivery.MessageReader;
-import io.epona.broker.delivery.SelectorFilter;
 import io.epona.broker.destination.Selectors;
-import io.epona.broker.index.Sieve;
+import io.epona.broker.queue.EntryFilter;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueWalk;
 import io.epona.broker.queue.ScanBudget;
@@ -83,14 +82,13 @@ public final class Browsing {
     private void answer(Peer peer, BrowseRequest request, long last, QueueWalk walk, Selector selector) {
         long bytes = 0;
         int count = 0;
-        int selectorCost = SelectorFilter.cost(selector);
-        Sieve sieve = deliveries.sieve(selector);
+        EntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
         while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && walk.next(budget)) {
-            if (sieve != null && !sieve.lets(walk.chunk().position(walk.index()))) {
+            if (filter != null && !filter.mayMatch(walk.chunk(), walk.index(), budget)) {
                 continue;
             }
-            budget.chargeMessage(walk.chunk().length(walk.index()), selectorCost);
+            budget.chargeMessage(walk.chunk().length(walk.index()), filter == null ? 0 : filter.cost());
             MessageReader message = deliveries.show(walk.chunk(), walk.index(), selector);
             if (message != null) {
                 answers.frames().browsed(peer, request, walk, message);

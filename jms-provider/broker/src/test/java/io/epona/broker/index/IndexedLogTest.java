@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.selector.Selector;
 import io.epona.broker.selector.SelectorSyntaxException;
 import io.epona.buffer.NioBuffer;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -95,7 +97,12 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     private void append() {
-        for (int number = 1; number <= COUNT; number++) {
+        write(COUNT, DurabilityLevel.FSYNC);
+        await(() -> journal.syncedPosition() == journal.appendPosition());
+    }
+
+    private void write(int count, DurabilityLevel level) {
+        for (int number = 1; number <= count; number++) {
             byte[] message = message(number);
             int length = Protocol.HEADER_LENGTH
                     + MessageAddedEncoder.BLOCK_LENGTH
@@ -110,8 +117,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
             added.putMessage(message, 0, message.length);
             journal.commit(true);
         }
-        journal.flush(DurabilityLevel.FSYNC);
-        await(() -> journal.syncedPosition() == journal.appendPosition());
+        journal.flush(level);
     }
 
     private static byte[] message(int number) {
@@ -243,6 +249,69 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
         awaitIndexes();
         int unindexed = records("JMSMessageID = 'ID:0'");
         assertEquals(unindexed + 2, records("JMSMessageID = 'ID:17'"));
+    }
+
+    /** The numbers of the messages that a sieve lets through, of all in the log. */
+    private List<Integer> sifted(Sieve sieve) {
+        List<Long> all = positions(log.walk(journal.oldestPosition(), journal.appendPosition(), null));
+        return IntStream.range(0, all.size())
+                .filter(i -> sieve.lets(all.get(i), 100, new ScanBudget()))
+                .mapToObj(i -> i + 1)
+                .toList();
+    }
+
+    @Test
+    void shouldSiftByIndexesThatAreYoungerThanTheSieve() throws Exception {
+        Sieve sieve = log.sieve(Selector.parse("order = 1234"));
+        append();
+        awaitIndexes();
+        assertEquals(COUNT, sifted(sieve).size());
+
+        declared = List.of("order");
+
+        await(() -> sifted(sieve).size() < COUNT / 3);
+        assertTrue(sifted(sieve).contains(1234));
+    }
+
+    @Test
+    void shouldLetThroughWhatCameAfterASieveHasAsked() throws Exception {
+        append();
+        awaitIndexes();
+        Sieve sieve = log.sieve(Selector.parse("customer = 0"));
+        sifted(sieve);
+        long end = journal.appendPosition();
+
+        append();
+
+        for (long position :
+                positions(log.walk(end, journal.appendPosition(), null)).subList(0, RARE - 1)) {
+            assertTrue(sieve.lets(position, 100, new ScanBudget()), "position=" + position);
+        }
+        assertTrue(sieve.lets(-1, 100, new ScanBudget()), "a message in memory");
+    }
+
+    @Test
+    void shouldIndexAllOfAQuietLogThatIsWrittenWithoutSyncs() {
+        write(COUNT, DurabilityLevel.OS);
+
+        awaitIndexes();
+
+        assertEquals(records("JMSMessageID = 'ID:0'") + 1, records("JMSMessageID = 'ID:17'"));
+        await(tasks::isEmpty);
+    }
+
+    @Test
+    void shouldIndexWhatIsSyncedOfABusyLogWithoutSyncingTheRest() {
+        long startNs = System.nanoTime();
+        while (indexes().size() < 2) {
+            assertTrue(System.nanoTime() - startNs < DEADLINE_NS, "waited for too long");
+            log.endCycle();
+            write(20, DurabilityLevel.OS);
+            runTasks();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+
+        assertEquals(0, journal.syncTimes().sumNs());
     }
 
     @Test

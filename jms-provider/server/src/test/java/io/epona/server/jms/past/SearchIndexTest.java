@@ -2,6 +2,8 @@ package io.epona.server.jms.past;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +14,7 @@ import io.epona.server.jms.SmallSegmentsTest;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.QueueBrowser;
@@ -127,6 +130,50 @@ class SearchIndexTest extends SmallSegmentsTest {
                 .selecting("customer = 17");
         long replayed = admin.replay(replay, count -> {});
         assertEquals(ofCustomer.size(), replayed);
+    }
+
+    private static List<String> drain(MessageConsumer consumer, int count) throws JMSException {
+        List<String> ids = new ArrayList<>();
+        while (ids.size() < count) {
+            Message message = consumer.receive(TIMEOUT_MS);
+            assertNotNull(message, ids::toString);
+            ids.add(message.getJMSCorrelationID());
+        }
+        assertNull(consumer.receiveNoWait());
+        return ids;
+    }
+
+    @Test
+    void shouldGiveAConsumerWhatItSelectsOfOldAndNewMessages() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("indexedProperties", "customer"));
+        send();
+        awaitIndexes();
+        List<String> ofCustomer = List.of("C-517", "C-1517", "C-2517", "C-3517");
+
+        try (MessageConsumer consumer = session.createConsumer(orders, "customer = 517")) {
+            assertEquals(ofCustomer, drain(consumer, ofCustomer.size()));
+            session.rollback();
+            assertEquals(ofCustomer, drain(consumer, ofCustomer.size()));
+            send();
+            assertEquals(ofCustomer, drain(consumer, ofCustomer.size()));
+        }
+    }
+
+    @Test
+    void shouldSelectAmongWhatReclaimHasCopied() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("indexedProperties", "customer"));
+        admin.createQueue("elsewhere");
+        send();
+        awaitDrops(session);
+        awaitIndexes();
+
+        assertEquals(
+                4,
+                admin.move("orders", "elsewhere", "customer = 516", COUNT, count -> {})
+                        .count());
+        try (MessageConsumer consumer = session.createConsumer(orders, "customer = 516 OR customer = 517")) {
+            assertEquals(List.of("C-517", "C-1517", "C-2517", "C-3517"), drain(consumer, 4));
+        }
     }
 
     @Test
