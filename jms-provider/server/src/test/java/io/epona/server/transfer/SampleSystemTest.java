@@ -11,6 +11,9 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.GroupSample;
+import io.epona.server.cli.ReplaySample;
+import io.epona.server.cli.ScheduleSample;
+import io.epona.server.cli.SearchSample;
 import io.epona.server.proxy.FrameProxy;
 import io.epona.server.transfer.StopPoint.Call;
 import jakarta.jms.Connection;
@@ -42,8 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SampleSystemTest {
     private static final int LIMIT_MS = 60_000;
     private static final List<String> TEXTS = List.of("a", "b", "c");
-    private static final Path TRANSACTIONS = Path.of("../../docs/transactions.md");
-    private static final Path GROUPS = Path.of("../../docs/groups.md");
+    private static final Path MANUAL = Path.of("../../docs");
     private static final Pattern QUOTE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @TempDir
@@ -83,12 +85,39 @@ class SampleSystemTest {
 
     @Test
     void shouldBookTheMovementsOfEachAccountInOrder() throws Exception {
+        assertPrints(GroupSample.class, "10 accounts booked, [20, 20, 20, 20, 20, 20, 20, 20, 20, 20] movements");
+    }
+
+    @Test
+    void shouldReplayOrdersAndPrices() throws Exception {
+        assertPrints(
+                ReplaySample.class,
+                "two horses",
+                "one saddle",
+                "1 came again",
+                "two horses, replayed",
+                "two horses, replayed",
+                "oats 12, replayed",
+                "oats 12, replayed");
+    }
+
+    @Test
+    void shouldFindAndTraceAnOrder() throws Exception {
+        assertPrints(
+                SearchSample.class, "found: gone", "trace: stored", "trace: delivered", "trace: left", "stored: true");
+    }
+
+    @Test
+    void shouldMoveRemindersAndMakeASchedule() throws Exception {
+        assertPrints(ScheduleSample.class, "remind 4711", "1 still delayed", "nightly: 0 3 * * *");
+    }
+
+    private void assertPrints(Class<?> program, String... lines) throws Exception {
         try (EponaBroker broker =
                         EponaBroker.builder().dataDirectory(directory).port(0).start();
-                CliProcess sample = CliProcess.startClass(GroupSample.class.getName(), broker.uri())) {
+                CliProcess sample = CliProcess.startClass(program.getName(), broker.uri())) {
             assertEquals(0, sample.exitCode(), () -> sample.err().toString());
-            assertEquals(
-                    List.of("10 accounts booked, [20, 20, 20, 20, 20, 20, 20, 20, 20, 20] movements"), sample.out());
+            assertEquals(List.of(lines), sample.out());
             assertEquals(List.of(), sample.err());
         }
     }
@@ -96,12 +125,19 @@ class SampleSystemTest {
     @Test
     void shouldBeWhatTheManualQuotesAndNames() throws IOException {
         assertQuoted(
-                TRANSACTIONS, OutcomeSample.class, NarayanaSample.class, NamedResource.class, AtomikosSample.class);
-        assertQuoted(GROUPS, GroupSample.class);
+                "transactions.md",
+                OutcomeSample.class,
+                NarayanaSample.class,
+                NamedResource.class,
+                AtomikosSample.class);
+        assertQuoted("groups.md", GroupSample.class);
+        assertQuoted("replay.md", ReplaySample.class);
+        assertQuoted("search.md", SearchSample.class);
+        assertQuoted("schedules.md", ScheduleSample.class);
     }
 
-    private static void assertQuoted(Path manual, Class<?>... samples) throws IOException {
-        String page = unindented(manual);
+    private static void assertQuoted(String file, Class<?>... samples) throws IOException {
+        String page = unindented(MANUAL.resolve(file));
         StringBuilder programs = new StringBuilder();
         for (Class<?> sample : samples) {
             String source = "src/test/java/" + sample.getName().replace('.', '/') + ".java";
