@@ -15,7 +15,7 @@
 
     <properties>
         <skipTests>false</skipTests>
-        <twin.tests>%regex[.*/jms/(XaRestart|XaReclaim|XaDeletion|Reclaim|DelayReclaim|DeadLetter|LargeTransactionRandom|SharedSubscription|DestinationProperties)Test.*]</twin.tests>
+        <twin.tests>%regex[.*/jms/(.*/)?(XaRestart|XaReclaim|XaDeletion|Reclaim|DelayReclaim|DeadLetter|LargeTransactionRandom|SharedSubscription|DestinationProperties|SearchIndex)Test.*]</twin.tests>
     </properties>
 
     <dependencies>
@@ -210,7 +210,7 @@
         <profile>
             <id>soak</id>
             <properties>
-                <twin.tests>**/jms/*Test.java</twin.tests>
+                <twin.tests>**/jms/**/*Test.java</twin.tests>
             </properties>
             <build>
                 <plugins>
