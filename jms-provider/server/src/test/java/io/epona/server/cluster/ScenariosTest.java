@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
@@ -290,7 +291,18 @@ class ScenariosTest {
                 assertFalse(i == 1_000, "nothing changes");
                 send(context, "passing", text(i));
                 consumer.receive(TIMEOUT_MS);
+                if (i % COUNT == COUNT - 1) {
+                    rest(condition);
+                }
             }
+        }
+    }
+
+    /** A log that grows fast keeps dropped files to write over them; they go when it has rested for a second. */
+    private static void rest(Condition condition) throws IOException {
+        long startNs = System.nanoTime();
+        while (!condition.holds() && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(2)) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
 
