@@ -86,7 +86,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private boolean awaitMessages() {
         monitor.lock();
         try {
-            monitor.awaitArrival(() -> isOver() || loading.isDue(consumer), CloseLimit.NONE);
+            monitor.awaitArrival(() -> isOver() || loading.isDue(consumer));
             return !isOver();
         } finally {
             monitor.unlock();
@@ -178,11 +178,10 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     private void pause() {
-        CloseLimit pause = CloseLimit.ofMs(pauseMs);
-        pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2);
         monitor.lock();
         try {
-            monitor.awaitArrival(this::isOver, pause);
+            monitor.pollArrival(this::isOver, pauseMs);
+            pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2);
         } finally {
             monitor.unlock();
         }

@@ -428,7 +428,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         locked(this::endReceipt);
         session.closing().endListener(this);
         locked(() -> {
-            monitor.awaitArrival(() -> !isReceiving(), session.link().closeLimit());
+            monitor.awaitArrival(() -> !isReceiving());
             markClosed();
         });
         session.remove(this);

@@ -7,7 +7,7 @@ import io.epona.jms.listener.SessionThread;
 import io.epona.jms.session.CloseLimit;
 import jakarta.jms.JMSException;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -80,22 +80,22 @@ final class SessionClosing {
      * @param consumer whose, or null for any
      */
     void awaitListener(ListenerSource consumer) {
-        await(limit -> thread.await(consumer, limit), () -> thread.current(consumer));
+        await(timeoutMs -> thread.poll(consumer, timeoutMs), () -> thread.current(consumer));
     }
 
     /** Blocks until completion listeners have returned. */
     void awaitCompletions() {
-        await(completions::awaitAll, completions::thread);
+        await(completions::pollAll, completions::thread);
     }
 
     /**
      * Waits for listeners. They can go on receiving, but not wait for long any more: what they wait for may never come. Nor
      * may a broker that has gone. Listeners that close each other's sessions would wait for ever: one of them does not.
      */
-    private void await(Predicate<CloseLimit> haveReturned, Supplier<Thread> listener) {
+    private void await(LongPredicate haveReturned, Supplier<Thread> listener) {
         ListenerThreads threads = connection.listenerThreads();
         try {
-            while (!haveReturned.test(CloseLimit.ofMs(RECEIVE_LIMIT_MS))) {
+            while (!haveReturned.test(RECEIVE_LIMIT_MS)) {
                 Thread awaited = listener.get();
                 endReceivesOf(awaited, false);
                 connection.sessions().stream()
@@ -119,7 +119,7 @@ final class SessionClosing {
     void end(CloseLimit limit, boolean isConnectionClosing) throws JMSException {
         ending.lock();
         try {
-            if (session.markClosed(limit)) {
+            if (session.markClosed()) {
                 completions.giveUpAll();
                 session.link().close(limit, isConnectionClosing);
             }

@@ -14,7 +14,6 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.Delivery;
 import io.epona.jms.receive.Source;
 import io.epona.jms.receive.SubscriptionTerms;
-import io.epona.jms.session.CloseLimit;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -387,14 +386,19 @@ final class SessionCore {
         }
     }
 
-    /** Refuses all calls from now on, and blocks until receives have returned. Returns false if it was closed before. */
-    boolean markClosed(CloseLimit limit) {
+    /**
+     * Refuses all calls from now on, and blocks until receives have returned. That needs no deadline of its own: a receive on
+     * a closed consumer at most finishes a request, which the request timeout bounds.
+     *
+     * @return false if it was closed before
+     */
+    boolean markClosed() {
         monitor.lock();
         try {
             boolean wasOpen = !isClosed;
             isClosed = true;
             consumers.forEach(EponaConsumer::markClosed);
-            monitor.awaitArrival(() -> consumers.stream().noneMatch(EponaConsumer::isReceiving), limit);
+            monitor.awaitArrival(() -> consumers.stream().noneMatch(EponaConsumer::isReceiving));
             consumers.clear();
             return wasOpen;
         } finally {

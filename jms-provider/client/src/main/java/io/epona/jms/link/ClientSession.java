@@ -218,10 +218,11 @@ public final class ClientSession implements SessionBranches.Owner {
             last = requests.begin(
                     number -> Frames.closeSession(number, context.number()), () -> link.remove(context.number()));
         }
+        requests.seal();
         if (last != null) {
             // Without a link nobody has to wait for an answer that changes nothing.
             SessionRequests.Request awaited = last;
-            monitor.awaitAnswer(() -> awaited.isAnswered() || !context.phase().isOnLink(), limit);
+            monitor.awaitAnswer(() -> awaited.isAnswered() || !context.phase().isOnLink(), limit, "sessionClose");
         }
         if (isConnectionClosing || monitor.hasFailed()) {
             link.remove(context.number());

@@ -115,17 +115,13 @@ public final class Completions {
         monitor.lock();
         try {
             long count = addedCount;
-            if (!await(count, limit)) {
+            if (!monitor.awaitArrival(() -> toldCount() >= count, limit, "sendCompletions")) {
                 giveUp(count);
-                await(count, CloseLimit.NONE);
+                monitor.awaitArrival(() -> toldCount() >= count);
             }
         } finally {
             monitor.unlock();
         }
-    }
-
-    private boolean await(long count, CloseLimit limit) {
-        return monitor.awaitArrival(() -> toldCount() >= count, limit);
     }
 
     private void giveUp(long count) {
@@ -133,15 +129,21 @@ public final class Completions {
         monitor.signalArrival();
     }
 
-    /**
-     * Blocks until no listener runs or has anything to hear, of sends that listeners make neither, or for a time.
-     *
-     * @return whether that is so
-     */
-    public boolean awaitAll(CloseLimit limit) {
+    /** Blocks until all listeners have returned, including those of sends that listeners make. A timeout is logged. */
+    public void awaitAll(CloseLimit limit) {
         monitor.lock();
         try {
-            return monitor.awaitArrival(() -> toldCount() == addedCount, limit);
+            monitor.awaitArrival(() -> toldCount() == addedCount, limit, "sendCompletions");
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** As {@link #awaitAll}, for a caller that retries. Returns whether all listeners have returned. */
+    public boolean pollAll(long timeoutMs) {
+        monitor.lock();
+        try {
+            return monitor.pollArrival(() -> toldCount() == addedCount, timeoutMs);
         } finally {
             monitor.unlock();
         }

@@ -1,7 +1,6 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.session.CloseLimit;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FreshQueue;
@@ -111,7 +110,7 @@ public final class SessionThread {
     /** Blocks until no listener runs; from then on the caller's thread calls one. Lock held. */
     public void enterGuest() {
         assert monitor.isHeld();
-        monitor.awaitArrival(() -> caller.current() == null && guest == null, CloseLimit.NONE);
+        monitor.awaitArrival(() -> caller.current() == null && guest == null);
         guest = Thread.currentThread();
     }
 
@@ -173,10 +172,10 @@ public final class SessionThread {
      * @param consumer whose, or null for any
      * @return whether it has
      */
-    public boolean await(ListenerSource consumer, CloseLimit limit) {
+    public boolean poll(ListenerSource consumer, long timeoutMs) {
         monitor.lock();
         try {
-            return monitor.awaitArrival(() -> isCurrent() || current(consumer) == null, limit);
+            return monitor.pollArrival(() -> isCurrent() || current(consumer) == null, timeoutMs);
         } finally {
             monitor.unlock();
         }

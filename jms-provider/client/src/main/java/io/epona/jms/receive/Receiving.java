@@ -87,7 +87,7 @@ public final class Receiving implements ConsumerEvents {
         ClientConsumer consumer =
                 new ClientConsumer(link.nextConsumer(), this, source, new Prefetch(uri), consumers.waiting());
         try {
-            monitor.await(context.phase()::isLinked, context.answer(what));
+            monitor.await(() -> context.phase().isLinked() && !requests.isSealed(), context.answer(what));
             consumers.add(consumer);
             link.add(consumer);
             opening.open(consumer);
@@ -117,21 +117,21 @@ public final class Receiving implements ConsumerEvents {
 
     /**
      * Blocks until the broker has closed the consumer, or for a time; without a link it hears of that on the next one. What
-     * the application has seen stays to be acknowledged.
+     * the application has seen stays to be acknowledged. Once the session is closing, its close covers the consumer.
      */
     public void close(ClientConsumer consumer) {
         monitor.lock();
         try {
-            if (!consumer.isClosing() && !monitor.hasFailed()) {
+            if (!consumer.isClosing() && !monitor.hasFailed() && !requests.isSealed()) {
                 acknowledgements.writeAndAsk();
                 beginEnd(consumer);
                 monitor.signalArrival();
             }
-            SessionRequests.Request request = consumer.closeRequest();
-            if (request != null) {
-                monitor.awaitAnswer(
-                        () -> request.isAnswered() || !context.phase().isOnLink(), link.closeLimit());
-            }
+            monitor.awaitAnswer(
+                    () -> consumer.state() == ClientConsumer.State.CLOSED
+                            || !context.phase().isOnLink(),
+                    link.closeLimit(),
+                    "consumerClose");
         } finally {
             monitor.unlock();
         }

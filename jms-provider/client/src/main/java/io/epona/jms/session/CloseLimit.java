@@ -9,9 +9,6 @@ import java.util.concurrent.TimeUnit;
  * to connect while there is no link. Begins when it is made. Immutable.
  */
 public final class CloseLimit {
-    /** For what only the application can hold up. */
-    public static final CloseLimit NONE = new CloseLimit(Long.MAX_VALUE, Long.MAX_VALUE);
-
     private final long startNs = System.nanoTime();
     private final long timeoutNs;
     private final long outageNs;
@@ -22,7 +19,7 @@ public final class CloseLimit {
     }
 
     /** For a time, whatever there is of a link. */
-    public static CloseLimit ofMs(long timeoutMs) {
+    static CloseLimit ofMs(long timeoutMs) {
         return new CloseLimit(TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE);
     }
 
@@ -31,6 +28,10 @@ public final class CloseLimit {
         return new CloseLimit(
                 timeoutMs == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeoutMs),
                 TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS)));
+    }
+
+    long elapsedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.epona.jms.session;
 
 import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.ClientLoop;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
@@ -178,15 +179,49 @@ public final class SessionMonitor {
     /**
      * Waits for an answer of the broker as a close does: an interrupt does not end it, and the thread is interrupted again on
      * return. Returns whether the condition holds; false if the time has passed or the connection has failed for good.
+     * The caller must report a timeout.
      */
     public boolean awaitAnswer(BooleanSupplier isDone, CloseLimit limit) {
         return await(() -> isDone.getAsBoolean() || failure != null, limit, this::awaitAnswer) && isDone.getAsBoolean();
     }
 
-    /** As {@link #awaitAnswer}, for what {@link #signalArrival} tells, and over a failure. Lock held. */
-    public boolean awaitArrival(BooleanSupplier isDone, CloseLimit limit) {
+    /**
+     * As {@link #awaitAnswer(BooleanSupplier, CloseLimit)}, for a caller that continues either way: a timeout is logged. Also
+     * returns once the session is closed, because responses are no longer routed to it.
+     *
+     * @param what names the awaited event in the log
+     */
+    public void awaitAnswer(BooleanSupplier isDone, CloseLimit limit, String what) {
+        if (!await(() -> isDone.getAsBoolean() || isOver(), limit, this::awaitAnswer)) {
+            WaitTimeouts.warn(what, limit.elapsedMs());
+        }
+    }
+
+    /**
+     * Waits for a condition that {@link #signalArrival} announces. Neither an interrupt nor a connection failure ends the
+     * wait; a timeout is logged. Lock held.
+     *
+     * @param what names the awaited event in the log
+     * @return whether the condition holds
+     */
+    public boolean awaitArrival(BooleanSupplier isDone, CloseLimit limit, String what) {
         assert isHeld();
-        return await(isDone, limit, this::awaitArrival);
+        boolean isInTime = await(isDone, limit, this::awaitArrival);
+        if (!isInTime) {
+            WaitTimeouts.warn(what, limit.elapsedMs());
+        }
+        return isInTime;
+    }
+
+    /** As {@link #awaitArrival(BooleanSupplier, CloseLimit, String)}, without a deadline. */
+    public void awaitArrival(BooleanSupplier isDone) {
+        pollArrival(isDone, Long.MAX_VALUE);
+    }
+
+    /** As {@link #awaitArrival(BooleanSupplier, CloseLimit, String)}, for a poll or backoff: expiry is not logged. */
+    public boolean pollArrival(BooleanSupplier isDone, long timeoutMs) {
+        assert isHeld();
+        return await(isDone, CloseLimit.ofMs(timeoutMs), this::awaitArrival);
     }
 
     /** One of the two ways to wait. */

@@ -12,6 +12,7 @@ public final class SessionRequests {
     private final SessionContext context;
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
+    private boolean isSealed;
 
     /** @param numbers gives a number that no other request of the connection has */
     public SessionRequests(SessionContext context, IntSupplier numbers) {
@@ -92,11 +93,27 @@ public final class SessionRequests {
 
     private Request begin(IntFunction<Frame> frame, Runnable onAnswer, boolean isAwaited) {
         assert context.monitor().isHeld();
+        if (isSealed) {
+            return new Request(0, null, onAnswer);
+        }
         Request request = add(frame, onAnswer);
         if (context.phase().isLinked()) {
             request.write(context.writer(), isAwaited);
         }
         return request;
+    }
+
+    /**
+     * Marks the session's last request as begun. Later requests are neither sent nor answered, because the broker treats a
+     * frame for a closed session as a protocol violation. Their callers are released when the monitor is closed.
+     */
+    public void seal() {
+        assert context.monitor().isHeld();
+        isSealed = true;
+    }
+
+    public boolean isSealed() {
+        return isSealed;
     }
 
     /** Sends a request and blocks until it is answered. */
