@@ -17,6 +17,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.epona.broker.replica.LeftBehindException;
+import io.epona.protocol.WaitTimeouts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -379,9 +380,9 @@ final class AeronNode implements AutoCloseable {
         }
         if (closer.isAlive()) {
             closer.interrupt();
-            LOGGER.warn(
-                    "a part of the agreement does not end: part={}",
-                    part.getClass().getSimpleName());
+            WaitTimeouts.warn(
+                    "aeronClose component=" + part.getClass().getSimpleName(),
+                    TimeUnit.NANOSECONDS.toMillis(CLOSE_LIMIT_NS));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.epona.broker.index;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.Disk;
+import io.epona.protocol.WaitTimeouts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
@@ -139,7 +140,9 @@ final class IndexThread implements Closeable {
     public void close() {
         executor.shutdownNow();
         try {
-            executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+            if (!executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
+                WaitTimeouts.warn("indexThreadExit", TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_S));
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -6,6 +6,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.RecoveryHandler;
 import io.epona.journal.SegmentJournal;
+import io.epona.protocol.WaitTimeouts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -241,7 +242,11 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     /** The leader's journal is being closed. */
     private void release(ReplicatedJournal journal) {
         long startNs = System.nanoTime();
-        while (!journal.isDeposed() && !journal.isSettled() && System.nanoTime() - startNs < SETTLE_NS) {
+        while (!journal.isDeposed() && !journal.isSettled()) {
+            if (System.nanoTime() - startNs >= SETTLE_NS) {
+                WaitTimeouts.warn("replicationCommit", TimeUnit.NANOSECONDS.toMillis(SETTLE_NS));
+                break;
+            }
             LockSupport.parkNanos(SETTLE_PAUSE_NS);
         }
         synchronized (this) {

@@ -4,6 +4,7 @@ import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.core.BrokerCore;
 import io.epona.journal.DurabilityListener;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.TlsAcceptor;
@@ -248,15 +249,20 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
             Transports.unlistenInVm(vmName, endpoint);
         }
         for (Channel serverChannel : serverChannels) {
-            serverChannel.close().awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+            awaitStop(serverChannel.close(), "serverSocketClose");
         }
         if (core != null) {
-            loop.submit(() -> endAll(code, reason)).awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+            awaitStop(loop.submit(() -> endAll(code, reason)), "brokerCoreStop");
         }
-        Future<?> shutdown = group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS);
-        shutdown.awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+        awaitStop(group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS), "brokerEventLoopExit");
         if (tls != null) {
             tls.close();
+        }
+    }
+
+    private static void awaitStop(Future<?> step, String what) {
+        if (!step.awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+            WaitTimeouts.warn(what, TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_S));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.wire.WelcomeDecoder;
@@ -62,7 +63,7 @@ final class LinkLife implements FrameReader.Owner {
     /** Until when a first connection may be tried again. */
     private long firstDeadlineNs;
 
-    private Runnable onClosed = () -> {};
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isIntroducing;
     private Failure failure;
     private volatile long brokerRunId;
@@ -250,7 +251,7 @@ final class LinkLife implements FrameReader.Owner {
     public void onEnded(FrameReader from, Failure reason) {
         dialer.onEnded(from.link());
         if (state == LinkState.CLOSED) {
-            onClosed.run();
+            closed.complete(null);
             return;
         } else if (from != reader) {
             return;
@@ -365,21 +366,28 @@ final class LinkLife implements FrameReader.Owner {
     /**
      * Says goodbye.
      *
-     * @param whenClosed runs once the last socket is closed, perhaps more than once
+     * @param whenClosed runs once the last socket is closed, or after a timeout
      */
     void close(Runnable whenClosed) {
         moveTo(LinkState.CLOSED);
-        onClosed = whenClosed;
+        closed.thenRun(whenClosed);
         resumption.stop();
         Failure reason = new Failure(ErrorCode.CLOSED, "connection is closed");
         routes.sessions().forEach(session -> session.fail(reason));
         fail(waiting, reason);
         if (reader == null) {
-            whenClosed.run();
+            closed.complete(null);
         } else {
             // A broker that does not read must not keep this side from ending.
-            loop.schedule(whenClosed, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             endReader();
+        }
+    }
+
+    private void onCloseTimeout() {
+        if (!closed.isDone()) {
+            WaitTimeouts.warn("connectionClose", CLOSE_TIMEOUT_MS);
+            closed.complete(null);
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class ListenerThreads {
     private static final long IDLE_LIMIT_NS = TimeUnit.SECONDS.toNanos(5);
     /** Listeners have returned when their connection closes, unless it gave up waiting for them. */
-    private static final long END_LIMIT_MS = 200;
+    private static final long END_LIMIT_MS = 2_000;
 
     private final ThreadFactory factory;
     private final ReentrantLock lock = new ReentrantLock();
@@ -80,7 +80,7 @@ public final class ListenerThreads {
         }
     }
 
-    /** A connection has been closed. The last one blocks until the threads are gone, for 0.2 seconds at most. */
+    /** A connection has been closed. The last one blocks until the threads are gone, for two seconds at most. */
     public void leave() {
         BareThreads.join(retire(), END_LIMIT_MS);
     }

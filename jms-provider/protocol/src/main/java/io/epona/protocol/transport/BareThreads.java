@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.WaitTimeouts;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.util.Collection;
@@ -34,7 +35,10 @@ public final class BareThreads {
         return made[0];
     }
 
-    /** Blocks until the threads have ended, but for the caller, or the time has passed; also if the caller is interrupted. */
+    /**
+     * Blocks until the threads, other than the caller, have ended. An interrupt does not end the wait. Each thread that is
+     * still alive after the timeout is logged.
+     */
     public static void join(Collection<Thread> threads, long timeoutMs) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         boolean isInterrupted = false;
@@ -47,6 +51,9 @@ public final class BareThreads {
                     isInterrupted = true;
                 }
                 remainingNs = endNs - System.nanoTime();
+            }
+            if (thread != Thread.currentThread() && thread.isAlive()) {
+                WaitTimeouts.warn("threadExit thread=" + thread.getName(), timeoutMs);
             }
         }
         if (isInterrupted) {

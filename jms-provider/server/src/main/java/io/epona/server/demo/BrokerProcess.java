@@ -1,5 +1,6 @@
 package io.epona.server.demo;
 
+import io.epona.protocol.WaitTimeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -156,9 +157,11 @@ final class BrokerProcess implements AutoCloseable {
 
     private Optional<Integer> awaitExit(long limitMs) {
         try {
-            return process.waitFor(limitMs, TimeUnit.MILLISECONDS)
-                    ? Optional.of(process.exitValue())
-                    : Optional.empty();
+            if (process.waitFor(limitMs, TimeUnit.MILLISECONDS)) {
+                return Optional.of(process.exitValue());
+            }
+            WaitTimeouts.warn("brokerExit pid=" + pid(), limitMs);
+            return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

@@ -1,5 +1,6 @@
 package io.epona.server.demo;
 
+import io.epona.protocol.WaitTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +30,7 @@ final class Crew {
 
     /** Waits until every worker has connected: a client hides the loss of a connection, not that there never was one. */
     void awaitBegun() throws InterruptedException {
-        Waiting.await(() -> hasBegun(producers) && hasBegun(consumers) || hasFailed(), JOIN_LIMIT_MS);
+        Waiting.expect("workersStart", () -> hasBegun(producers) && hasBegun(consumers) || hasFailed(), JOIN_LIMIT_MS);
     }
 
     private static boolean hasBegun(List<Worker> workers) {
@@ -51,6 +52,9 @@ final class Crew {
             long count = ledger.settlementCount();
             long limitMs = ledger.isDrained() ? QUIET_MS : STALL_LIMIT_MS;
             isMoving = Waiting.await(() -> ledger.settlementCount() != count, limitMs);
+        }
+        if (!ledger.isDrained()) {
+            WaitTimeouts.warn("queueDrain", STALL_LIMIT_MS);
         }
     }
 

@@ -62,7 +62,7 @@ public final class Demo implements Closeable {
             report.event(victim.kill());
             outage.brokerRestarted(System.nanoTime());
             report.event(victim.revive());
-            Waiting.await(() -> outage.isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
+            Waiting.expect("sendsResume", () -> outage.isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
             work(crew, partMs);
         }
         report.event("producers stop, consumers take what is left");

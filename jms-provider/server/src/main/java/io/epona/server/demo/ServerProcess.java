@@ -119,6 +119,9 @@ final class ServerProcess {
         List<ProcessHandle> children = script.descendants().toList();
         children.forEach(ProcessHandle::destroyForcibly);
         script.destroyForcibly();
-        Waiting.await(() -> !script.isAlive() && children.stream().noneMatch(ProcessHandle::isAlive), STEP_LIMIT_MS);
+        Waiting.expect(
+                "serverExit",
+                () -> !script.isAlive() && children.stream().noneMatch(ProcessHandle::isAlive),
+                STEP_LIMIT_MS);
     }
 }

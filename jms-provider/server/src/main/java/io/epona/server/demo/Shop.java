@@ -2,6 +2,7 @@ package io.epona.server.demo;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.WaitTimeouts;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
@@ -153,8 +154,12 @@ public final class Shop implements Closeable {
     public void finish() throws IOException, InterruptedException {
         receive(settings.orders());
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RECOVERY_LIMIT_MS);
-        Waiting.await(() -> inDoubt() == 0, RECOVERY_LIMIT_MS);
-        while (server.finishesDatabase() && rows().inDoubt() > 0 && System.nanoTime() < endNs) {
+        Waiting.expect("brokerXaRecovery", () -> inDoubt() == 0, RECOVERY_LIMIT_MS);
+        while (server.finishesDatabase() && rows().inDoubt() > 0) {
+            if (System.nanoTime() - endNs >= 0) {
+                WaitTimeouts.warn("databaseXaRecovery", RECOVERY_LIMIT_MS);
+                break;
+            }
             Waiting.await(() -> false, RECOVERY_POLL_MS);
         }
         receive(Integer.MAX_VALUE, RECOVERY_POLL_MS);

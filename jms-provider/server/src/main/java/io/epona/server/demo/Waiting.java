@@ -1,5 +1,6 @@
 package io.epona.server.demo;
 
+import io.epona.protocol.WaitTimeouts;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -8,6 +9,13 @@ final class Waiting {
     private static final long PARK_NS = 2_000_000;
 
     private Waiting() {}
+
+    /** Waits for a condition that is expected to hold in time; a timeout is logged under the given name. */
+    static void expect(String what, BooleanSupplier condition, long timeoutMs) throws InterruptedException {
+        if (!await(condition, timeoutMs)) {
+            WaitTimeouts.warn(what, timeoutMs);
+        }
+    }
 
     /**
      * Waits until the condition holds or the time has passed.

@@ -1,5 +1,6 @@
 package io.epona.server.message;
 
+import io.epona.protocol.WaitTimeouts;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ErrorLine;
 import io.epona.server.shell.ExitCode;
@@ -65,7 +66,9 @@ final class Reception {
     void stop() {
         isStopped = true;
         try {
-            ended.await(STOP_LIMIT_MS, TimeUnit.MILLISECONDS);
+            if (!ended.await(STOP_LIMIT_MS, TimeUnit.MILLISECONDS)) {
+                WaitTimeouts.warn("receiveStop", STOP_LIMIT_MS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
