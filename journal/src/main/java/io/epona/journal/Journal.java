@@ -97,10 +97,12 @@ public interface Journal extends AutoCloseable {
     void read(long position, RecordView view);
 
     /**
-     * Counts a record as needed. Several references may keep one record; the journal only adds up.
+     * Adds a reference to a record. The journal sums the lengths per segment. Each is positive, so a sum is 0 exactly when
+     * the segment has no references, however rough the lengths are.
      *
      * @param position of a record in the log
-     * @param length what the caller counts for it, the same when it is released
+     * @param length the bytes that the caller counts for this reference, the same when it is released
+     * @throws IllegalArgumentException if the length is not positive
      */
     void retain(long position, int length);
 

@@ -271,6 +271,10 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public void retain(long position, int length) {
+        if (length <= 0) {
+            throw new IllegalArgumentException(
+                    "reference would not keep its segment: position=" + position + " length=" + length);
+        }
         catalog.addLive(position, length);
     }
 

@@ -61,6 +61,7 @@ class ReclaimTest {
             journal.retain(first, 100);
             journal.retain(first, 50);
             journal.retain(later, 7);
+            assertThrows(IllegalArgumentException.class, () -> journal.retain(first, 0));
 
             assertEquals(157, journal.liveLength());
             journal.release(first, 100);

@@ -111,6 +111,7 @@ public final class SegmentCatalog implements Closeable {
             throw new IllegalArgumentException("position lies in no segment: position=" + position);
         }
         segments[index].liveLength += length;
+        assert segments[index].liveLength >= 0 : "more released than retained: position=" + position;
         liveLength += length;
     }
 

@@ -48,9 +48,12 @@ public final class EntryTraits {
         return traits >>> DELIVERY_COUNT_SHIFT;
     }
 
-    /** How much of the log an entry keeps: its share of the message's record, about, but always the same. */
+    /**
+     * The weight of an entry's reference to the log: its estimated share of the message's record. Rounded up, because the
+     * journal drops a segment whose weights add up to 0.
+     */
     public static int share(int messageLength, int traits) {
-        return (messageLength + RECORD_OVERHEAD) / shares(traits);
+        return (messageLength + RECORD_OVERHEAD - 1) / shares(traits) + 1;
     }
 
     static int countDelivery(int traits) {

@@ -48,9 +48,12 @@ public final class LogReferences {
     private void retainRun(EntryChunk chunk) {
         long kept = chunk.keptLength();
         assert kept == sum(chunk) : "run keeps another length than its entries";
+        if (kept == 0) {
+            return;
+        }
         boolean isTogether =
                 kept <= Integer.MAX_VALUE && chunk.lowestPosition() >= start && chunk.highestPosition() < end;
-        if (kept > 0 && !isTogether && chunk.lowestPosition() >= journal.oldestPosition()) {
+        if (!isTogether && chunk.lowestPosition() >= journal.oldestPosition()) {
             // Mostly the next runs lie there, too.
             JournalSegment segment = journal.segment(chunk.lowestPosition());
             start = segment.basePosition();
