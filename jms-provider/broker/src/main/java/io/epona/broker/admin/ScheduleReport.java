@@ -9,7 +9,8 @@ import java.util.List;
 
 /** Tells of schedules, in the order of their names. */
 final class ScheduleReport implements Report {
-    private static final List<String> COLUMNS = List.of("name", "cron", "zone", "destination", "nextMs", "body");
+    private static final List<String> COLUMNS =
+            List.of("name", "cron", "zone", "destination", "nextMs", "body", "bodyLength");
 
     private final Timetable timetable;
 
@@ -46,7 +47,8 @@ final class ScheduleReport implements Report {
                         schedule.cron().zone().getId(),
                         schedule.uri(),
                         timetable.nextMs(schedule),
-                        schedule.body());
+                        schedule.body(),
+                        (long) schedule.body().length());
             }
         }
     }
