@@ -26,8 +26,8 @@ public record RowTable(String report, String about, String[] headings, String...
                 return;
             }
             Table table = new Table(headings);
-            admin.forEachRow(report, about, row -> table.add(values(row)));
-            table.lines().forEach(out::println);
+            admin.forEachRow(report, about, row -> table.stream(values(row), out));
+            table.print(out);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.epona.server.destination;
 
-import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.journal.JournalSource;
 import io.epona.server.shell.AdminOptions;
@@ -52,23 +51,24 @@ final class DestinationsListCommand implements Callable<Integer>, Verbose {
             if (options.isJson()) {
                 admin.forEachDestination(pattern, info -> out.println(Json.of(DestinationFields.of(info))));
             } else {
-                Table table = table(admin.destinations(pattern));
-                table.lines().forEach(out::println);
+                printTable(admin, out);
             }
         }
         return ExitCode.OK;
     }
 
-    /** The last column is there if something is paused. */
-    private static Table table(List<DestinationInfo> infos) {
+    /** The last column is there if something is paused, which a first pass finds out. */
+    private void printTable(EponaAdmin admin, PrintWriter out) throws JMSException {
         List<String> headings = new ArrayList<>(
                 List.of("DESTINATION", "MESSAGES", "IN FLIGHT", "DELAYED", "BYTES", "CONSUMERS", "SUBSCRIPTIONS"));
-        boolean isAnyPaused = infos.stream().anyMatch(info -> !info.paused().isEmpty());
-        if (isAnyPaused) {
+        boolean[] isAnyPaused = {false};
+        admin.forEachDestination(
+                pattern, info -> isAnyPaused[0] |= !info.paused().isEmpty());
+        if (isAnyPaused[0]) {
             headings.add("PAUSED");
         }
         Table table = new Table(headings.toArray(new String[0]));
-        for (DestinationInfo info : infos) {
+        admin.forEachDestination(pattern, info -> {
             List<Object> row = new ArrayList<>(List.of(
                     DestinationFields.uri(info),
                     info.messages(),
@@ -77,11 +77,11 @@ final class DestinationsListCommand implements Callable<Integer>, Verbose {
                     info.bytes(),
                     info.consumers(),
                     info.isQueue() ? "-" : info.subscriptions()));
-            if (isAnyPaused) {
+            if (isAnyPaused[0]) {
                 row.add(info.paused().isEmpty() ? "-" : (info.paused() + " " + info.pauseReason()).strip());
             }
-            table.add(row.toArray());
-        }
-        return table;
+            table.stream(row.toArray(), out);
+        });
+        table.print(out);
     }
 }

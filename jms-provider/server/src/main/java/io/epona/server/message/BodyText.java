@@ -1,6 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.server.text.Json;
+import io.epona.server.text.StreamedText;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -10,21 +11,29 @@ import jakarta.jms.ObjectMessage;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Enumeration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
-/** The body of a message as text. */
-final class BodyText {
+/** The body of a message as text. It is streamed, because escaping can make it six times the size of the message. */
+public final class BodyText {
+    /** A multiple of three, so that only the last block is padded. */
+    private static final int BASE64_BLOCK = 3 * 1024;
+
     private BodyText() {}
 
     /** Text as it is, bytes in Base64, a map as a JSON object, a stream as a JSON array; nothing if there is no body. */
-    static String of(Message message) throws JMSException {
+    public static StreamedText of(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
-            return text.getText() == null ? "" : text.getText();
+            return StreamedText.of(text.getText() == null ? "" : text.getText());
         }
         if (message instanceof BytesMessage bytes) {
-            return base64(bytes);
+            byte[] body = new byte[Math.toIntExact(bytes.getBodyLength())];
+            bytes.readBytes(body);
+            return base64(body);
         }
         if (message instanceof MapMessage map) {
             return object(map);
@@ -33,45 +42,42 @@ final class BodyText {
             return array(stream);
         }
         // To show an object one would have to deserialise it, that is, to run what a stranger sent.
-        return message instanceof ObjectMessage ? "(object)" : "";
+        return StreamedText.of(message instanceof ObjectMessage ? "(object)" : "");
     }
 
-    private static String base64(BytesMessage message) throws JMSException {
-        byte[] body = new byte[Math.toIntExact(message.getBodyLength())];
-        message.readBytes(body);
-        return Base64.getEncoder().encodeToString(body);
+    private static StreamedText base64(byte[] bytes) {
+        return out -> {
+            for (int start = 0; start < bytes.length; start += BASE64_BLOCK) {
+                byte[] block = Arrays.copyOfRange(bytes, start, Math.min(bytes.length, start + BASE64_BLOCK));
+                out.write(Base64.getEncoder().encodeToString(block));
+            }
+        };
     }
 
-    private static String object(MapMessage message) throws JMSException {
-        List<String> members = new ArrayList<>();
+    private static StreamedText object(MapMessage message) throws JMSException {
+        Map<String, Object> members = new LinkedHashMap<>();
         Enumeration<?> names = message.getMapNames();
         while (names.hasMoreElements()) {
             String name = (String) names.nextElement();
-            members.add(json(name) + ":" + json(message.getObject(name)));
+            members.put(name, jsonValue(message.getObject(name)));
         }
-        return "{" + String.join(",", members) + "}";
+        return out -> Json.write(members, out);
     }
 
-    private static String array(StreamMessage message) throws JMSException {
-        List<String> values = new ArrayList<>();
+    private static StreamedText array(StreamMessage message) throws JMSException {
+        List<Object> values = new ArrayList<>();
         boolean isEnded = false;
         while (!isEnded) {
             try {
-                values.add(json(message.readObject()));
+                values.add(jsonValue(message.readObject()));
             } catch (MessageEOFException e) {
                 isEnded = true;
             }
         }
-        return "[" + String.join(",", values) + "]";
+        return out -> Json.write(values, out);
     }
 
-    private static String json(Object value) {
-        if (value instanceof byte[] bytes) {
-            return Json.quoted(Base64.getEncoder().encodeToString(bytes));
-        }
-        boolean isFinite =
-                !(value instanceof Float || value instanceof Double) || Double.isFinite(((Number) value).doubleValue());
-        boolean isLiteral = value == null || value instanceof Boolean || value instanceof Number && isFinite;
-        return isLiteral ? String.valueOf(value) : Json.quoted(value.toString());
+    private static Object jsonValue(Object value) {
+        return value instanceof byte[] bytes ? base64(bytes) : value;
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.server.message;
 
+import io.epona.server.text.StreamedText;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -59,8 +60,8 @@ public final class MessageFields {
         return message instanceof ObjectMessage ? "object" : "none";
     }
 
-    /** The body as text, see {@link BodyText}. */
+    /** The whole body as one string, see {@link BodyText}. */
     public static String body(Message message) throws JMSException {
-        return BodyText.of(message);
+        return StreamedText.join(BodyText.of(message));
     }
 }

@@ -67,8 +67,11 @@ final class MessagesBrowseCommand implements Callable<Integer>, Verbose {
                 if (options.isJson()) {
                     fields.put("properties", MessageFields.properties(message));
                     fields.put("body", BodyText.of(message));
+                    Json.write(fields, out::write);
+                    out.println();
+                } else {
+                    out.println(FieldText.of(fields));
                 }
-                out.println(options.isJson() ? Json.of(fields) : FieldText.of(fields));
             }
         }
         return ExitCode.OK;

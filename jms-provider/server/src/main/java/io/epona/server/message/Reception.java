@@ -95,7 +95,7 @@ final class Reception {
 
     private void write(Message message) throws JMSException, CommandException {
         try {
-            out.write(BodyText.of(message).getBytes(StandardCharsets.UTF_8));
+            out.write(MessageFields.body(message).getBytes(StandardCharsets.UTF_8));
             out.write('\n');
         } catch (IOException e) {
             throw outputClosed(e);

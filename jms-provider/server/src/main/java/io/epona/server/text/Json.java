@@ -1,54 +1,105 @@
 package io.epona.server.text;
 
+import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Values as JSON, on one line. */
 public final class Json {
     private static final int FIRST_PRINTABLE_BEHIND_ASCII = 0xa0;
+    private static final List<String> ESCAPES = IntStream.range(0, FIRST_PRINTABLE_BEHIND_ASCII)
+            .mapToObj(Json::unicodeEscape)
+            .toList();
 
     private Json() {}
 
-    /** @param value a map with names as keys, a list, a number, a truth value, text or null; of such again */
+    /** @param value as {@link #write} takes it */
     public static String of(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> quoted(entry.getKey().toString()) + ":" + of(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(Json::of).collect(Collectors.joining(",", "[", "]"));
-        }
-        boolean isLiteral = value == null || value instanceof Boolean || value instanceof Number;
-        return isLiteral ? String.valueOf(value) : quoted(value.toString());
+        return StreamedText.join(out -> write(value, out));
     }
 
     /** Text in quotes. Control characters are escaped, those that some terminals obey included. */
     public static String quoted(String text) {
-        StringBuilder json = new StringBuilder(text.length() + 2).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                json.append('\\').append(c);
-            } else if (c < ' ' || c > '~' && c < FIRST_PRINTABLE_BEHIND_ASCII || isHalf(text, i)) {
-                json.append(String.format("\\u%04x", (int) c));
-            } else {
-                json.append(c);
-            }
-        }
-        return json.append('"').toString();
+        return of(text);
     }
 
-    /** Half of a character, without the other half: no encoding of text can hold it. */
-    private static boolean isHalf(String text, int index) {
-        char c = text.charAt(index);
-        if (!Character.isSurrogate(c)) {
-            return false;
+    /**
+     * Writes a value without building its JSON in memory. NaN and infinities, which JSON lacks, become strings.
+     *
+     * @param value a map with names as keys, a list, a number, a boolean, a string, a {@link StreamedText} or null
+     */
+    public static void write(Object value, TextSink out) throws IOException {
+        if (value instanceof Map<?, ?> map) {
+            out.write("{");
+            String separator = "";
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                out.write(separator);
+                writeMember(entry.getKey().toString(), entry.getValue(), out);
+                separator = ",";
+            }
+            out.write("}");
+        } else if (value instanceof List<?> list) {
+            out.write("[");
+            String separator = "";
+            for (Object element : list) {
+                out.write(separator);
+                write(element, out);
+                separator = ",";
+            }
+            out.write("]");
+        } else if (isLiteral(value)) {
+            out.write(String.valueOf(value));
+        } else {
+            StreamedText text = value instanceof StreamedText streamed ? streamed : StreamedText.of(value.toString());
+            out.write("\"");
+            text.writeTo((part, offset, length) -> escape(part, offset, offset + length, out));
+            out.write("\"");
         }
-        boolean isPaired = Character.isHighSurrogate(c)
-                ? index + 1 < text.length() && Character.isLowSurrogate(text.charAt(index + 1))
-                : index > 0 && Character.isHighSurrogate(text.charAt(index - 1));
-        return !isPaired;
+    }
+
+    /** Writes {@code "name":value}. */
+    public static void writeMember(String name, Object value, TextSink out) throws IOException {
+        write(name, out);
+        out.write(":");
+        write(value, out);
+    }
+
+    private static boolean isLiteral(Object value) {
+        return value == null
+                || value instanceof Boolean
+                || value instanceof Number number && Double.isFinite(number.doubleValue());
+    }
+
+    private static void escape(String text, int start, int end, TextSink out) throws IOException {
+        int plainStart = start;
+        for (int i = start; i < end; i++) {
+            char c = text.charAt(i);
+            String escape;
+            if (c == '"' || c == '\\') {
+                escape = c == '"' ? "\\\"" : "\\\\";
+            } else if (c < ' ' || c > '~' && c < FIRST_PRINTABLE_BEHIND_ASCII) {
+                escape = ESCAPES.get(c);
+            } else if (!Character.isSurrogate(c)) {
+                continue;
+            } else if (i + 1 < end && Character.isSurrogatePair(c, text.charAt(i + 1))) {
+                i++;
+                continue;
+            } else {
+                // UTF-8 cannot encode an unpaired surrogate.
+                escape = unicodeEscape(c);
+            }
+            if (i > plainStart) {
+                out.write(text, plainStart, i - plainStart);
+            }
+            out.write(escape);
+            plainStart = i + 1;
+        }
+        out.write(text, plainStart, end - plainStart);
+    }
+
+    private static String unicodeEscape(int c) {
+        return "\\u" + HexFormat.of().toHexDigits((char) c);
     }
 }
