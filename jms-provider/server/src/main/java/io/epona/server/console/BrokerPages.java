@@ -1,6 +1,5 @@
 package io.epona.server.console;
 
-import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.Version;
 import io.epona.server.http.Answer;
 import io.epona.server.http.HttpException;
@@ -28,24 +27,19 @@ final class BrokerPages {
     }
 
     Answer syncs(Request request) throws HttpException, JMSException {
-        return rows(request, "syncs", "");
+        return Answer.report(request.login(), "syncs", "");
     }
 
     Answer stages(Request request) throws HttpException, JMSException {
-        return rows(request, "stages", "");
+        return Answer.report(request.login(), "stages", "");
     }
 
     Answer connections(Request request) throws HttpException, JMSException {
-        return rows(request, "connections", "");
+        return Answer.report(request.login(), "connections", "");
     }
 
     Answer consumers(Request request) throws HttpException, JMSException {
-        return rows(request, "consumers", request.text("destination", ""));
-    }
-
-    private static Answer rows(Request request, String report, String about) throws HttpException, JMSException {
-        EponaAdmin admin = request.login().admin();
-        return Answer.json(Map.of("rows", BrokerView.rows(admin, report, about)));
+        return Answer.report(request.login(), "consumers", request.text("destination", ""));
     }
 
     Answer reload(Request request) throws HttpException, JMSException {

@@ -1,6 +1,7 @@
 package io.epona.server.console;
 
 import io.epona.server.http.Route;
+import io.epona.server.http.Workload;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,25 +21,25 @@ public final class Console {
         SearchPages search = new SearchPages();
         TransactionPages transactions = new TransactionPages();
         List<Route> routes = new ArrayList<>(StaticFile.routes());
-        routes.add(new Route(GET, "/api/overview", broker::overview));
+        routes.add(new Route(GET, "/api/overview", broker::overview, Workload.DESTINATIONS));
         routes.add(new Route(GET, "/api/syncs", broker::syncs));
         routes.add(new Route(GET, "/api/stages", broker::stages));
         routes.add(new Route(POST, "/api/reload", broker::reload));
         routes.add(new Route(GET, "/api/connections", broker::connections));
         routes.add(new Route(POST, "/api/connections/close", broker::close));
         routes.add(new Route(GET, "/api/consumers", broker::consumers));
-        routes.add(new Route(GET, "/api/destinations", destinations::list));
+        routes.add(new Route(GET, "/api/destinations", destinations::list, Workload.DESTINATIONS));
         routes.add(new Route(GET, "/api/subscriptions", destinations::subscriptions));
         routes.add(new Route(POST, "/api/destinations/create", destinations::create));
         routes.add(new Route(POST, "/api/destinations/delete", destinations::delete));
         routes.add(new Route(POST, "/api/destinations/pause", destinations::pause));
         routes.add(new Route(POST, "/api/destinations/resume", destinations::resume));
         routes.add(new Route(POST, "/api/destinations/set", destinations::set));
-        routes.add(new Route(GET, "/api/messages", messages::list));
+        routes.add(new Route(GET, "/api/messages", messages::list, Workload.BROWSE));
         routes.add(new Route(POST, "/api/messages/replay", messages::replay));
         routes.add(new Route(POST, "/api/messages/purge", messages::purge));
         routes.add(new Route(POST, "/api/messages/move", messages::move));
-        routes.add(new Route(POST, "/api/messages/return", messages::sendBack));
+        routes.add(new Route(POST, "/api/messages/return", messages::sendBack, Workload.BROWSE));
         routes.add(new Route(GET, "/api/messages/find", search::find));
         routes.add(new Route(GET, "/api/messages/trace", search::trace));
         routes.add(new Route(GET, "/api/messages/delayed", time::delayed));

@@ -3,6 +3,7 @@ package io.epona.server.console;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.jms.admin.SubscriptionInfo;
+import io.epona.server.console.Traffic.Row;
 import io.epona.server.http.Answer;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.Login;
@@ -30,35 +31,36 @@ final class DestinationPages {
     Answer list(Request request) throws HttpException, JMSException {
         Login login = request.login();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
-        List<Map<String, Object>> found = new ArrayList<>(
+        List<Row> found = new ArrayList<>(
                 traffic.computeIfAbsent(login, key -> new Traffic()).read(login.admin()));
-        found.removeIf(row ->
-                !row.get("destination").toString().toLowerCase(Locale.ROOT).contains(search));
+        found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));
         int limit = request.number("limit", DEFAULT_ROWS, MAX_ROWS);
-        Map<String, Object> page = new LinkedHashMap<>();
-        page.put("total", found.size());
-        page.put("rows", found.subList(offset, Math.min(found.size(), offset + limit)));
-        return Answer.json(page);
+        List<Row> page = List.copyOf(found.subList(offset, Math.min(found.size(), offset + limit)));
+        int total = found.size();
+        return Answer.rows(rows -> {
+            page.forEach(row -> rows.accept(row.fields()));
+            return Map.of("total", total);
+        });
     }
 
     /** By the values of a column; a minus in front of it: the highest first. */
-    private static void sort(List<Map<String, Object>> rows, String order) throws HttpException {
+    private static void sort(List<Row> rows, String order) throws HttpException {
         boolean isDescending = order.startsWith("-");
         String column = isDescending ? order.substring(1) : order;
-        if (!rows.isEmpty() && !rows.get(0).containsKey(column)) {
+        if (!rows.isEmpty() && !rows.get(0).fields().containsKey(column)) {
             throw new HttpException(
                     HttpException.BAD_REQUEST,
-                    "no such column: sort=" + order + " known=" + rows.get(0).keySet());
+                    "no such column: sort=" + order + " known="
+                            + rows.get(0).fields().keySet());
         }
-        Comparator<Map<String, Object>> byName =
-                Comparator.comparing(row -> row.get("destination").toString());
+        Comparator<Row> byName = Comparator.comparing(Row::destination);
         if (column.equals("destination")) {
             rows.sort(isDescending ? byName.reversed() : byName);
             return;
         }
-        Comparator<Map<String, Object>> byValue = Comparator.comparingDouble(row -> value(row.get(column)));
+        Comparator<Row> byValue = Comparator.comparingDouble(row -> value(row.get(column)));
         rows.sort((isDescending ? byValue.reversed() : byValue).thenComparing(byName));
     }
 
@@ -67,18 +69,22 @@ final class DestinationPages {
     }
 
     Answer subscriptions(Request request) throws HttpException, JMSException {
-        List<Map<String, Object>> rows = new ArrayList<>();
-        for (SubscriptionInfo info : request.login().admin().subscriptions(request.require("topic"))) {
-            Map<String, Object> row = new LinkedHashMap<>();
-            row.put("clientId", info.clientId());
-            row.put("subscription", info.name());
-            row.put("messages", info.messages());
-            row.put("inFlight", info.inFlight());
-            row.put("bytes", info.bytes());
-            row.put("consumers", info.consumers());
-            rows.add(row);
-        }
-        return Answer.json(Map.of("rows", rows));
+        List<SubscriptionInfo> subscriptions = request.login().admin().subscriptions(request.require("topic"));
+        return Answer.rows(rows -> {
+            subscriptions.forEach(info -> rows.accept(fields(info)));
+            return Map.of();
+        });
+    }
+
+    private static Map<String, Object> fields(SubscriptionInfo info) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("clientId", info.clientId());
+        row.put("subscription", info.name());
+        row.put("messages", info.messages());
+        row.put("inFlight", info.inFlight());
+        row.put("bytes", info.bytes());
+        row.put("consumers", info.consumers());
+        return row;
     }
 
     Answer create(Request request) throws HttpException, JMSException {

@@ -8,19 +8,20 @@ import io.epona.server.http.Answer;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.Login;
 import io.epona.server.http.Request;
+import io.epona.server.message.BodyText;
 import io.epona.server.message.DeadLetterReturn;
 import io.epona.server.message.MessageFields;
+import io.epona.server.text.StreamedText;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The messages of a queue. */
@@ -44,35 +45,31 @@ final class MessagePages {
             // A browser would create it.
             throw new HttpException(HttpException.NOT_FOUND, "no such queue: name=" + queue);
         }
-        List<Map<String, Object>> rows = new ArrayList<>();
-        boolean isMore;
-        try (Connection connection = login.connect();
-                Session session = connection.createSession();
-                QueueBrowser browser =
-                        session.createBrowser(session.createQueue(queue), selector.isEmpty() ? null : selector)) {
-            connection.start();
-            Enumeration<?> messages = browser.getEnumeration();
-            for (int i = 0; i < offset && messages.hasMoreElements(); i++) {
-                messages.nextElement();
+        return Answer.rows(rows -> {
+            try (Connection connection = login.connect();
+                    Session session = connection.createSession();
+                    QueueBrowser browser =
+                            session.createBrowser(session.createQueue(queue), selector.isEmpty() ? null : selector)) {
+                connection.start();
+                Enumeration<?> messages = browser.getEnumeration();
+                for (int i = 0; i < offset && messages.hasMoreElements(); i++) {
+                    messages.nextElement();
+                }
+                for (int i = 0; i < limit && messages.hasMoreElements(); i++) {
+                    rows.accept(fields((Message) messages.nextElement(), bodyLimit));
+                }
+                return Map.of("more", messages.hasMoreElements());
             }
-            while (rows.size() < limit && messages.hasMoreElements()) {
-                rows.add(fields((Message) messages.nextElement(), bodyLimit));
-            }
-            isMore = messages.hasMoreElements();
-        }
-        Map<String, Object> page = new LinkedHashMap<>();
-        page.put("more", isMore);
-        page.put("rows", rows);
-        return Answer.json(page);
+        });
     }
 
-    private static Map<String, Object> fields(Message message, int bodyLimit) throws JMSException {
+    private static Map<String, Object> fields(Message message, int bodyLimit) throws JMSException, IOException {
         Map<String, Object> fields = MessageFields.head(message);
         fields.put("properties", MessageFields.properties(message));
-        String body = MessageFields.body(message);
+        StreamedText body = BodyText.of(message);
         fields.put("bodyKind", MessageFields.bodyKind(message));
         fields.put("bodyLength", body.length());
-        fields.put("body", body.length() <= bodyLimit ? body : body.substring(0, bodyLimit));
+        fields.put("body", body.truncate(bodyLimit));
         return fields;
     }
 

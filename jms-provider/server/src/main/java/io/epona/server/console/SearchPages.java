@@ -1,15 +1,12 @@
 package io.epona.server.console;
 
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.http.Answer;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.Request;
 import io.epona.server.message.PastSearch;
-import io.epona.server.monitor.BrokerView;
 import jakarta.jms.JMSException;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Messages in the log of the broker. */
@@ -30,21 +27,19 @@ final class SearchPages {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }
         int limit = request.number("limit", DEFAULT_ROWS, MAX_ROWS);
-        List<Map<String, Object>> rows = new ArrayList<>();
-        int[] found = {0};
-        request.login().admin().forEachRow(PastSearch.REPORT, about, row -> {
-            if (found[0]++ < limit) {
-                rows.add(row);
-            }
+        EponaAdmin admin = request.login().admin();
+        return Answer.rows(rows -> {
+            long[] found = {0};
+            admin.forEachRow(PastSearch.REPORT, about, row -> {
+                if (found[0]++ < limit) {
+                    rows.accept(row);
+                }
+            });
+            return Map.of("total", found[0]);
         });
-        Map<String, Object> page = new LinkedHashMap<>();
-        page.put("total", found[0]);
-        page.put("rows", rows);
-        return Answer.json(page);
     }
 
-    Answer trace(Request request) throws HttpException, JMSException {
-        return Answer.json(
-                Map.of("rows", BrokerView.rows(request.login().admin(), "messageTrace", request.require("id"))));
+    Answer trace(Request request) throws HttpException {
+        return Answer.report(request.login(), "messageTrace", request.require("id"));
     }
 }

@@ -6,7 +6,6 @@ import io.epona.protocol.text.Beginning;
 import io.epona.server.http.Answer;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.Request;
-import io.epona.server.monitor.BrokerView;
 import io.epona.server.subscription.NewSubscription;
 import io.epona.server.text.DueTime;
 import jakarta.jms.Connection;
@@ -21,7 +20,7 @@ import java.util.Map;
 final class TimePages {
     Answer delayed(Request request) throws HttpException, JMSException {
         String queue = "queue://" + request.require("queue");
-        return Answer.json(Map.of("rows", BrokerView.rows(request.login().admin(), "delayedMessages", queue)));
+        return Answer.report(request.login(), "delayedMessages", queue);
     }
 
     Answer reschedule(Request request) throws HttpException, JMSException {
@@ -51,7 +50,7 @@ final class TimePages {
     }
 
     Answer schedules(Request request) throws HttpException, JMSException {
-        return Answer.json(Map.of("rows", BrokerView.rows(request.login().admin(), "schedules", "")));
+        return Answer.report(request.login(), "schedules", "");
     }
 
     Answer createSchedule(Request request) throws HttpException, JMSException {

@@ -3,6 +3,8 @@ package io.epona.server.console;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.BrokerView;
 import jakarta.jms.JMSException;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,37 +22,53 @@ final class Traffic {
 
     private static final double TENTHS = 10;
 
-    private Reading current;
-    private Reading former;
+    /** Soft, because every login has its own reading, whose size grows with the number of destinations. */
+    private SoftReference<Reading> latest = new SoftReference<>(null);
 
-    private record Reading(long readNs, List<Map<String, Object>> rows) {}
+    private record Reading(long readNs, List<Row> rows) {}
 
-    /** The destinations as they are now; blocks. */
-    synchronized List<Map<String, Object>> read(EponaAdmin admin) throws JMSException {
-        long nowNs = System.nanoTime();
-        if (current == null || nowNs - current.readNs() > FRESH_NS) {
-            List<Map<String, Object>> rows = BrokerView.rows(admin, "destinations", "");
-            former = current != null && nowNs - current.readNs() < STALE_NS ? current : null;
-            current = new Reading(nowNs, withRates(rows, nowNs));
+    /** A row of the report {@code destinations} with its rates, which are null until there is an earlier reading. */
+    record Row(Map<String, Object> report, Double inRate, Double outRate) {
+        String destination() {
+            return report.get("destination").toString();
         }
-        return current.rows();
+
+        Object get(String column) {
+            return switch (column) {
+                case "inRate" -> inRate;
+                case "outRate" -> outRate;
+                default -> report.get(column);
+            };
+        }
+
+        /** A copy, several times the size of the report's row. */
+        Map<String, Object> fields() {
+            Map<String, Object> fields = new LinkedHashMap<>(report);
+            fields.put("inRate", inRate);
+            fields.put("outRate", outRate);
+            return fields;
+        }
     }
 
-    private List<Map<String, Object>> withRates(List<Map<String, Object>> rows, long nowNs) {
+    /** The destinations as they are now; blocks. */
+    synchronized List<Row> read(EponaAdmin admin) throws JMSException {
+        long nowNs = System.nanoTime();
+        Reading former = latest.get();
+        if (former != null && nowNs - former.readNs() <= FRESH_NS) {
+            return former.rows();
+        }
         Map<Object, Map<String, Object>> before = new HashMap<>();
-        if (former != null) {
-            former.rows().forEach(row -> before.put(row.get("destination"), row));
+        if (former != null && nowNs - former.readNs() < STALE_NS) {
+            former.rows().forEach(row -> before.put(row.destination(), row.report()));
         }
         double seconds = former == null ? 1 : (nowNs - former.readNs()) / (double) TimeUnit.SECONDS.toNanos(1);
-        return rows.stream()
-                .map(row -> {
-                    Map<String, Object> known = before.get(row.get("destination"));
-                    Map<String, Object> all = new LinkedHashMap<>(row);
-                    all.put("inRate", rate(row, known, "received", seconds));
-                    all.put("outRate", rate(row, known, "acknowledged", seconds));
-                    return all;
-                })
-                .toList();
+        List<Row> rows = new ArrayList<>();
+        admin.forEachRow("destinations", "", row -> {
+            Map<String, Object> known = before.get(row.get("destination"));
+            rows.add(new Row(row, rate(row, known, "received", seconds), rate(row, known, "acknowledged", seconds)));
+        });
+        latest = new SoftReference<>(new Reading(nowNs, rows));
+        return rows;
     }
 
     /** Null if it is not known yet. */

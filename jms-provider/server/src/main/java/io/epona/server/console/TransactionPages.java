@@ -18,11 +18,11 @@ final class TransactionPages {
             "forget", BranchVerb.FORGET);
 
     Answer list(Request request) throws HttpException, JMSException {
-        return Answer.json(Map.of(
-                "rows",
-                request.login().transactions().list().stream()
-                        .map(BranchDesk::fields)
-                        .toList()));
+        BranchDesk desk = request.login().transactions();
+        return Answer.rows(rows -> {
+            desk.list().forEach(branch -> rows.accept(BranchDesk.fields(branch)));
+            return Map.of();
+        });
     }
 
     Answer decide(Request request) throws HttpException, JMSException {

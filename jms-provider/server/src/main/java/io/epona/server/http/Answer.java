@@ -1,29 +1,104 @@
 package io.epona.server.http;
 
 import io.epona.server.text.Json;
+import io.epona.server.text.TextSink;
+import jakarta.jms.JMSException;
+import java.io.BufferedWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
-/** What is sent back. */
-public record Answer(int status, String type, byte[] body, Map<String, String> headers) {
+/** An HTTP response as a handler describes it. Its body is generated while it is sent. */
+public record Answer(int status, String type, Body content, Map<String, String> headers) {
     private static final int OK = 200;
+    private static final String JSON = "application/json";
 
-    /** @param value as {@link Json#of} takes it */
+    /** Generates a response body, once, on the handler's thread. Writes block while the client is slow. */
+    @FunctionalInterface
+    public interface Body {
+        void writeTo(OutputStream out) throws IOException, JMSException;
+    }
+
+    /** Generates the rows of a listing one at a time. */
+    @FunctionalInterface
+    public interface Listing {
+        /** @return the fields that follow the rows, such as a total */
+        Map<String, Object> forEachRow(Consumer<Object> rows) throws IOException, JMSException;
+    }
+
+    public Answer(int status, String type, byte[] body, Map<String, String> headers) {
+        this(status, type, out -> out.write(body), headers);
+    }
+
+    /** @param value as {@link Json#write} takes it */
     public static Answer json(Object value) {
         return json(OK, value);
     }
 
-    static Answer json(int status, Object value) {
-        return of(status, "application/json", Json.of(value) + "\n");
+    private static Answer json(int status, Object value) {
+        Body body = out -> {
+            Writer writer = writer(out);
+            Json.write(value, writer::write);
+            writer.append('\n').flush();
+        };
+        return new Answer(status, JSON, body, Map.of());
     }
 
-    static Answer text(String text) {
-        return of(OK, "text/plain; charset=utf-8", text);
+    /** A JSON object with the array {@code rows}, of which only one is in memory at a time. */
+    public static Answer rows(Listing listing) {
+        return new Answer(OK, JSON, out -> writeRows(listing, writer(out)), Map.of());
     }
 
-    private static Answer of(int status, String type, String text) {
-        return new Answer(status, type, text.getBytes(StandardCharsets.UTF_8), Map.of());
+    /** The rows of one of the broker's reports, fetched page by page as the client reads them. */
+    public static Answer report(Login login, String report, String about) {
+        return rows(rows -> {
+            login.admin().forEachRow(report, about, rows::accept);
+            return Map.of();
+        });
+    }
+
+    private static void writeRows(Listing listing, Writer writer) throws IOException, JMSException {
+        TextSink out = writer::write;
+        out.write("{\"rows\":[");
+        String[] separator = {""};
+        Map<String, Object> summary = listing.forEachRow(row -> {
+            try {
+                out.write(separator[0]);
+                Json.write(row, out);
+                separator[0] = ",";
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        out.write("]");
+        for (Map.Entry<String, Object> field : summary.entrySet()) {
+            out.write(",");
+            Json.writeMember(field.getKey(), field.getValue(), out);
+        }
+        writer.append("}\n").flush();
+    }
+
+    /** Buffered, because an {@link OutputStreamWriter} alone copies each string as a whole. */
+    private static Writer writer(OutputStream out) {
+        return new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+    }
+
+    /** Generates the whole body in memory, without any limit. The port streams {@link #content} instead. */
+    public byte[] body() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            content.writeTo(out);
+        } catch (IOException | JMSException e) {
+            throw new IllegalStateException("response body failed: cause=" + e.getMessage(), e);
+        }
+        return out.toByteArray();
     }
 
     /** In one line, what is wrong. */
@@ -34,6 +109,6 @@ public record Answer(int status, String type, byte[] body, Map<String, String> h
     Answer with(String header, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(header, value);
-        return new Answer(status, type, body, more);
+        return new Answer(status, type, content, more);
     }
 }

@@ -1,68 +1,51 @@
 package io.epona.server.http;
 
-import io.epona.server.http.Pages.Reply;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.timeout.IdleStateEvent;
+import jakarta.jms.JMSException;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The requests of one socket, one after the other. A thread is taken for a request only once the whole of it has come, and given
- * back before the answer is on its way: so whoever is slow to ask or to listen keeps nothing but the socket, and that not for
- * long.
+ * Serves the requests of one socket in order. A request takes a handler thread only once it has been read completely, and
+ * ends in a complete {@link Response} or a closed socket. State is confined to the event loop.
  */
 final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpCalls.class);
 
     private final Pages pages;
-    private final Executor threads;
-    private final Executor healthThreads;
-    /** What came behind a request before that was answered. */
-    private final ArrayDeque<Call> waiting = new ArrayDeque<>(1);
+    private final long timeoutMs;
+    /** Pipelined requests. Reading pauses while there are any. */
+    private final ArrayDeque<HttpRequest> waiting = new ArrayDeque<>(1);
 
     private State state = State.LISTENING;
     private boolean hasClientEnded;
 
     private enum State {
         LISTENING,
-        /** A page is at work, which takes as long as it takes. */
+        /** A handler is running. The idle timeout does not apply: a streamed response has its own. */
         WORKING,
         ANSWERING,
         /** The last answer is on its way, and nothing more is heard. */
         ENDING
     }
 
-    /** @param failure null if it was understood */
-    private record Call(HttpMethod method, String target, HttpHeaders headers, boolean isKept, Throwable failure) {
-        private boolean isHead() {
-            return method.equals(HttpMethod.HEAD);
-        }
-    }
-
-    /** @param healthThreads for those who have to know how the broker is, whatever others ask for */
-    HttpCalls(Pages pages, Executor threads, Executor healthThreads) {
+    /** @param timeoutMs how long a client may take to accept one chunk of a streamed response */
+    HttpCalls(Pages pages, long timeoutMs) {
         this.pages = pages;
-        this.threads = threads;
-        this.healthThreads = healthThreads;
+        this.timeoutMs = timeoutMs;
     }
 
     @Override
@@ -70,13 +53,10 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (state == State.ENDING) {
             return;
         }
-        Throwable failure = request.decoderResult().cause();
-        waiting.add(new Call(
-                request.method(),
-                request.uri(),
-                request.headers(),
-                failure == null && HttpUtil.isKeepAlive(request),
-                failure));
+        HttpRequest head =
+                new DefaultHttpRequest(request.protocolVersion(), request.method(), request.uri(), request.headers());
+        head.setDecoderResult(request.decoderResult());
+        waiting.add(head);
         context.channel().config().setAutoRead(false);
         goOn(context);
     }
@@ -85,50 +65,73 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (state != State.LISTENING) {
             return;
         }
-        Call call = waiting.poll();
-        if (call == null && hasClientEnded) {
+        HttpRequest request = waiting.poll();
+        if (request != null) {
+            dispatch(context, request);
+        } else if (hasClientEnded) {
             context.close();
-        } else if (call == null) {
-            context.channel().config().setAutoRead(true);
-        } else if (call.failure() != null) {
-            send(context, refusal(call.failure()), call);
         } else {
-            work(context, call);
+            context.channel().config().setAutoRead(true);
         }
     }
 
-    private void work(ChannelHandlerContext context, Call call) {
+    private void dispatch(ChannelHandlerContext context, HttpRequest request) {
+        HandlerPool pool = pages.pool(request);
+        Response response = new Response(context.channel(), request, pool, timeoutMs);
+        if (request.decoderResult().isFailure()) {
+            reject(context, response, malformed(request.decoderResult().cause()));
+            return;
+        }
         String address = ((InetSocketAddress) context.channel().remoteAddress())
                 .getAddress()
                 .getHostAddress();
-        String method = call.isHead() ? HttpMethod.GET.name() : call.method().name();
-        state = State.WORKING;
         try {
-            (call.target().startsWith("/health/") ? healthThreads : threads).execute(() -> {
-                Reply reply = pages.reply(method, call.target(), call.headers(), address);
-                context.executor().execute(() -> send(context, reply, call));
-            });
+            pool.threads().execute(() -> run(context, response, () -> pages.respond(request, address, response)));
         } catch (RejectedExecutionException e) {
-            send(context, Pages.refusal(HttpException.UNAVAILABLE, "too many requests at once"), call);
+            reject(context, response, Answer.error(HttpException.UNAVAILABLE, "too many requests at once"));
+            return;
         }
+        // Set last: if anything above throws, the idle timeout still closes the socket.
+        state = State.WORKING;
     }
 
-    private static Reply refusal(Throwable cause) {
+    private static Answer malformed(Throwable cause) {
         int status = cause instanceof TooLongHttpLineException
                 ? HttpException.ADDRESS_TOO_LONG
                 : cause instanceof TooLongFrameException ? HttpException.HEADERS_TOO_LONG : HttpException.BAD_REQUEST;
-        return Pages.refusal(status, "request not understood: " + cause.getMessage());
+        return Answer.error(status, "request not understood: " + cause.getMessage());
     }
 
-    private void send(ChannelHandlerContext context, Reply reply, Call call) {
-        state = call.isKept() ? State.ANSWERING : State.ENDING;
-        ByteBuf body = call.isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(reply.body());
-        DefaultFullHttpResponse response =
-                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), body);
-        reply.headers().forEach(response.headers()::set);
-        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, reply.body().length);
-        HttpUtil.setKeepAlive(response, call.isKept());
-        context.writeAndFlush(response).addListener(sent -> onSent(context, sent.isSuccess()));
+    private void reject(ChannelHandlerContext context, Response response, Answer error) {
+        state = State.WORKING;
+        run(context, response, () -> response.send(error));
+    }
+
+    private interface Responder {
+        void respond() throws IOException, JMSException;
+    }
+
+    /** Any thread. Whatever the responder throws, the response is either complete or aborted. */
+    private void run(ChannelHandlerContext context, Response response, Responder responder) {
+        try {
+            responder.respond();
+            if (response.sent() == null) {
+                response.abort();
+            } else {
+                context.executor().execute(() -> onWritten(context, response));
+            }
+        } catch (Throwable e) {
+            response.abort();
+            if (!context.executor().isShuttingDown()) {
+                LOGGER.error(
+                        "response failed: peer={} cause={}", context.channel().remoteAddress(), e.toString(), e);
+            }
+        }
+    }
+
+    private void onWritten(ChannelHandlerContext context, Response response) {
+        state = response.isKeepAlive() ? State.ANSWERING : State.ENDING;
+        response.sent().addListener(sent -> onSent(context, sent.isSuccess()));
     }
 
     private void onSent(ChannelHandlerContext context, boolean isSuccess) {

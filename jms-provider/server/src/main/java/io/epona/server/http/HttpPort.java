@@ -25,11 +25,10 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
@@ -46,10 +45,11 @@ public final class HttpPort implements AutoCloseable {
     static final int DEFAULT_PORT = Protocol.DEFAULT_PORT + 1;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
-    private static final int THREADS = 16;
-    private static final int HEALTH_THREADS = 4;
-    private static final int WAITING_LIMIT = 256;
-    private static final int IDLE_S = 10;
+    /** How long a client may take to send a request, or to accept the next chunk of a response. */
+    private static final long TIMEOUT_MS = 10_000;
+    /** Left to itself, the kernel buffers megabytes for each slow client, and hides its progress. */
+    private static final int SEND_BUFFER_SIZE = 128 * 1024;
+
     private static final int SOCKET_LIMIT = 1024;
     /** No request carries anything beside its address and headers; a browser may add a few bytes. */
     private static final int BODY_LIMIT = 64 * 1024;
@@ -57,42 +57,29 @@ public final class HttpPort implements AutoCloseable {
     private static final int END_S = 2;
 
     private final String host;
-    private final boolean isLocal;
+    private final long timeoutMs;
     /** Null for no TLS. */
     private final SSLContext tls;
 
     private final String vmName = "epona-http-" + UUID.randomUUID();
     private final Logins logins = new Logins(vmName);
     private final Health health = new Health();
-    private final ThreadPoolExecutor threads = threads("epona-http-", THREADS);
-    private final ThreadPoolExecutor healthThreads = threads("epona-http-health-", HEALTH_THREADS);
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("epona-http-io", true), NioIoHandler.newFactory());
     private final Pages pages;
     private final AtomicInteger socketCount = new AtomicInteger();
     private Channel server;
 
-    private HttpPort(String host, boolean isLocal, SSLContext tls, List<Route> more) {
+    private HttpPort(String host, boolean isLocal, SSLContext tls, List<Route> more, long timeoutMs) {
         this.host = host;
-        this.isLocal = isLocal;
+        this.timeoutMs = timeoutMs;
         this.tls = tls;
-        pages = new Pages(new Guard(host, isLocal), logins)
-                .add("GET", "/health/live", health::live)
-                .add("GET", "/health/ready", health::ready)
-                .add("GET", "/metrics", new MetricsPage());
-        more.forEach(route -> pages.add(route.method(), route.path(), route.page()));
-    }
-
-    private static ThreadPoolExecutor threads(String name, int limit) {
-        AtomicInteger count = new AtomicInteger();
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                limit, limit, IDLE_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_LIMIT), task -> {
-                    Thread thread = new Thread(task, name + count.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        List<Route> routes = new ArrayList<>(List.of(
+                new Route("GET", "/health/live", health::live, Workload.HEALTH),
+                new Route("GET", "/health/ready", health::ready, Workload.HEALTH),
+                new Route("GET", "/metrics", new MetricsPage(), Workload.METRICS)));
+        routes.addAll(more);
+        pages = new Pages(new Guard(host, isLocal), logins, routes);
     }
 
     /**
@@ -102,6 +89,10 @@ public final class HttpPort implements AutoCloseable {
      * @throws IOException if the port cannot be had, saying which
      */
     public static HttpPort open(Configuration configuration, List<Route> more) throws IOException {
+        return open(configuration, more, TIMEOUT_MS);
+    }
+
+    static HttpPort open(Configuration configuration, List<Route> more, long timeoutMs) throws IOException {
         String host = configuration.text(ConfigKey.HTTP_HOST);
         InetSocketAddress address = new InetSocketAddress(host, 0);
         if (address.isUnresolved()) {
@@ -113,7 +104,7 @@ public final class HttpPort implements AutoCloseable {
             throw new IOException(
                     "HTTP is served to other machines if there are users and tls.certificate: http.host=" + host);
         }
-        HttpPort port = new HttpPort(host, isLocal, tls.isEmpty() ? null : context(tls.get()), more);
+        HttpPort port = new HttpPort(host, isLocal, tls.isEmpty() ? null : context(tls.get()), more, timeoutMs);
         boolean isOpen = false;
         try {
             port.bind(configuration);
@@ -165,6 +156,7 @@ public final class HttpPort implements AutoCloseable {
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_SIZE)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
@@ -193,10 +185,10 @@ public final class HttpPort implements AutoCloseable {
         }
         channel.pipeline()
                 .addLast(
-                        new IdleStateHandler(true, 0, IDLE_S, 0, TimeUnit.SECONDS),
+                        new IdleStateHandler(0, timeoutMs, 0, TimeUnit.MILLISECONDS),
                         new HttpServerCodec(),
                         new HttpObjectAggregator(BODY_LIMIT),
-                        new HttpCalls(pages, threads, healthThreads));
+                        new HttpCalls(pages, timeoutMs));
     }
 
     /** The name by which the broker must serve clients of this JVM. */
@@ -219,8 +211,7 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         loop.shutdownGracefully(0, END_S, TimeUnit.SECONDS).awaitUninterruptibly(END_S, TimeUnit.SECONDS);
-        threads.shutdownNow();
-        healthThreads.shutdownNow();
+        pages.close();
         logins.close();
     }
 }

@@ -6,6 +6,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.server.transaction.BranchDesk;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The way to the broker of one who was recognised: what the broker allows a client of this name, it allows here. Any thread.
@@ -16,6 +17,8 @@ public final class Login implements AutoCloseable {
     private final String password;
     private final EponaAdmin admin;
     private final long sinceNs = System.nanoTime();
+    /** One for the cache, and one for each request in progress: a streamed response may outlast the cache entry. */
+    private final AtomicInteger references = new AtomicInteger(1);
 
     /** @param user null for none */
     Login(String uri, String user, String password) throws JMSException {
@@ -44,8 +47,16 @@ public final class Login implements AutoCloseable {
         return System.nanoTime() - sinceNs;
     }
 
+    Login retain() {
+        references.incrementAndGet();
+        return this;
+    }
+
+    /** Releases one reference; the last one closes the connection. */
     @Override
     public void close() {
-        admin.close();
+        if (references.decrementAndGet() == 0) {
+            admin.close();
+        }
     }
 }

@@ -40,29 +40,31 @@ final class Logins implements AutoCloseable {
     }
 
     /**
-     * The way to the broker of whoever sent a header {@code Authorization}; blocks if that is not known.
+     * The way to the broker of whoever sent a header {@code Authorization}; blocks if that is not known. The caller
+     * closes it.
      *
      * @param header null for none
      * @param address where that was
      */
-    Login of(String header, String address) throws HttpException {
+    Login acquire(String header, String address) throws HttpException {
         String credentials = header == null ? "" : header;
         String key = address + ' ' + credentials;
         synchronized (byHeader) {
             Login known = byHeader.get(key);
             if (known != null && known.ageNs() < TimeUnit.SECONDS.toNanos(LIFETIME_S)) {
-                return known;
+                return known.retain();
             }
         }
-        Login login = connect(credentials, address);
+        Login login = connect(credentials, address).retain();
+        Login evicted;
         synchronized (byHeader) {
-            Login other = byHeader.put(key, login);
-            if (other != null) {
-                closeLater(other);
+            evicted = byHeader.put(key, login);
+            if (byHeader.size() > LIMIT) {
+                evicted = byHeader.remove(byHeader.keySet().iterator().next());
             }
-            while (byHeader.size() > LIMIT) {
-                closeLater(byHeader.remove(byHeader.keySet().iterator().next()));
-            }
+        }
+        if (evicted != null) {
+            evicted.close();
         }
         cleaner.schedule(() -> forget(key, login), LIFETIME_S, TimeUnit.SECONDS);
         return login;
@@ -140,11 +142,6 @@ final class Logins implements AutoCloseable {
         if (wasThere) {
             login.close();
         }
-    }
-
-    /** Requests may be under way by it, but none takes that long. */
-    private void closeLater(Login login) {
-        cleaner.schedule(login::close, LIFETIME_S, TimeUnit.SECONDS);
     }
 
     @Override

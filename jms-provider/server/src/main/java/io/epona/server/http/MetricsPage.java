@@ -3,9 +3,8 @@ package io.epona.server.http;
 import io.epona.server.monitor.Metrics;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import jakarta.jms.JMSException;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.Map;
 
 /** What Prometheus asks for. */
@@ -19,11 +18,10 @@ final class MetricsPage implements Page {
     private final ExpositionFormats formats = ExpositionFormats.init();
 
     @Override
-    public Answer answer(Request request) throws HttpException, JMSException, IOException {
+    public Answer answer(Request request) throws HttpException, JMSException {
         int limit = request.number("destinations", DEFAULT_DESTINATIONS, MAX_DESTINATIONS);
         ExpositionFormatWriter writer = formats.findWriter(request.header("Accept"));
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        writer.write(body, Metrics.of(request.login().admin(), limit));
-        return new Answer(OK, writer.getContentType(), body.toByteArray(), Map.of());
+        MetricSnapshots metrics = Metrics.of(request.login().admin(), limit);
+        return new Answer(OK, writer.getContentType(), out -> writer.write(out, metrics), Map.of());
     }
 }

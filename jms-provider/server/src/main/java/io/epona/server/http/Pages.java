@@ -2,99 +2,95 @@ package io.epona.server.http;
 
 import io.epona.server.shell.ErrorLine;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the page for a request, and says in one line what is wrong if there is none or it fails. */
-final class Pages {
+final class Pages implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Pages.class);
     private static final int INTERNAL_ERROR = 500;
-    private static final Map<String, String> HEADERS = new LinkedHashMap<>();
-
-    static {
-        HEADERS.put("Cache-Control", "no-store");
-        HEADERS.put(
-                "Content-Security-Policy",
-                "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'");
-        HEADERS.put("X-Content-Type-Options", "nosniff");
-        HEADERS.put("Referrer-Policy", "no-referrer");
-    }
 
     private final Guard guard;
     private final Logins logins;
     /** By path, then by method. */
-    private final Map<String, Map<String, Page>> pages = new TreeMap<>();
+    private final Map<String, Map<String, Route>> routes = new TreeMap<>();
 
-    Pages(Guard guard, Logins logins) {
+    private final Map<Workload, HandlerPool> pools = new EnumMap<>(Workload.class);
+
+    /** @param all of two routes with the same method and path, the later one counts */
+    Pages(Guard guard, Logins logins, List<Route> all) {
         this.guard = guard;
         this.logins = logins;
+        for (Route route : all) {
+            routes.computeIfAbsent(route.path(), key -> new TreeMap<>()).put(route.method(), route);
+        }
+        for (Workload workload : Workload.values()) {
+            pools.put(workload, HandlerPool.of(workload));
+        }
     }
 
-    /** Before requests come. */
-    Pages add(String method, String path, Page page) {
-        pages.computeIfAbsent(path, key -> new TreeMap<>()).put(method, page);
-        return this;
+    /** The pool that must run {@link #respond} for a request. Does not block. */
+    HandlerPool pool(HttpRequest request) {
+        Route route =
+                routes.getOrDefault(Request.pathOf(request.uri()), Map.of()).get(method(request));
+        return pools.get(route == null ? Workload.GENERAL : route.workload());
     }
 
-    /** An answer with all its headers. */
-    record Reply(int status, Map<String, String> headers, byte[] body) {}
-
-    /** What is said without a look at any page. */
-    static Reply refusal(int status, String problem) {
-        return complete(Answer.error(status, problem));
-    }
-
-    private static Reply complete(Answer answer) {
-        Map<String, String> headers = new LinkedHashMap<>(HEADERS);
-        headers.put("Content-Type", answer.type());
-        headers.putAll(answer.headers());
-        return new Reply(answer.status(), headers, answer.body());
+    private static String method(HttpRequest request) {
+        return (request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method()).name();
     }
 
     /**
-     * Answers a request, whatever it is. Blocks.
+     * Runs the page of a request and sends its response, or an error response if the page fails before the response is
+     * committed. After a later failure the response stays incomplete, and the caller must abort it. Blocks.
      *
-     * @param target the address as it was sent
-     * @param address where whoever asks is
+     * @param address of the client
      */
-    Reply reply(String method, String target, HttpHeaders headers, String address) {
-        boolean isKnown = headers.contains(HttpHeaderNames.AUTHORIZATION);
-        String path = target;
-        Answer answer;
-        try {
-            Request request = new Request(target, headers, address, logins);
-            path = request.path();
-            guard.check(method, headers);
-            answer = page(method, path).answer(request);
+    void respond(HttpRequest http, String address, Response response) throws IOException, JMSException {
+        String method = method(http);
+        String path = Request.pathOf(http.uri());
+        HttpException failure;
+        try (Request request = new Request(http.uri(), http.headers(), address, logins)) {
+            guard.check(method, http.headers());
+            response.send(page(method, path).answer(request));
+            return;
         } catch (HttpException e) {
-            answer = refused(e, path);
+            failure = e;
         } catch (JMSException e) {
-            answer = refused(Logins.refusal(e, isKnown), path);
-        } catch (IOException | RuntimeException e) {
+            failure = Logins.refusal(e, http.headers().contains(HttpHeaderNames.AUTHORIZATION));
+        } catch (Response.CancelledException e) {
+            failure = new HttpException(HttpException.UNAVAILABLE, e.getMessage());
+        } catch (Throwable e) {
             LOGGER.error("request failed: method={} path={} cause={}", method, path, e.toString(), e);
-            answer = Answer.error(INTERNAL_ERROR, ErrorLine.cause(e));
+            failure = new HttpException(INTERNAL_ERROR, ErrorLine.cause(e));
         }
-        return complete(answer);
+        if (!response.isCommitted()) {
+            response.send(refused(failure, path));
+        } else if (response.sent() == null) {
+            LOGGER.info("response aborted: path={} peer={} cause={}", path, address, failure.getMessage());
+        }
     }
 
     private Page page(String method, String path) throws HttpException {
-        Map<String, Page> byMethod = pages.get(path);
+        Map<String, Route> byMethod = routes.get(path);
         if (byMethod == null) {
             throw new HttpException(HttpException.NOT_FOUND, "no such page: path=" + path);
         }
-        Page page = byMethod.get(method);
-        if (page == null) {
+        Route route = byMethod.get(method);
+        if (route == null) {
             throw new HttpException(
                     HttpException.METHOD_NOT_ALLOWED,
                     "page does not do that: method=" + method + " allowed=" + byMethod.keySet());
         }
-        return page;
+        return route.page();
     }
 
     private Answer refused(HttpException e, String path) {
@@ -103,8 +99,14 @@ final class Pages {
             case HttpException.UNAUTHORIZED ->
                 answer.with("WWW-Authenticate", "Basic realm=\"Epona\", charset=\"UTF-8\"");
             case HttpException.METHOD_NOT_ALLOWED ->
-                answer.with("Allow", String.join(", ", pages.get(path).keySet()));
+                answer.with("Allow", String.join(", ", routes.get(path).keySet()));
             default -> answer;
         };
+    }
+
+    /** Interrupts running handlers and drops queued requests. */
+    @Override
+    public void close() {
+        pools.values().forEach(pool -> pool.threads().shutdownNow());
     }
 }

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** What is asked. All that it says is in its address; what else it carries is not read. Confined to one thread. */
-public final class Request {
+public final class Request implements AutoCloseable {
     private static final Pattern SERVER = Pattern.compile("(?i)^https?://[^/?]*");
 
     private final HttpHeaders headers;
     private final String address;
     private final Logins logins;
-    private final String path;
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();
+    /** Null until a handler needs it. */
+    private Login login;
 
     /**
      * Reads what is asked.
@@ -30,14 +31,12 @@ public final class Request {
         this.headers = headers;
         this.address = address;
         this.logins = logins;
-        String local = SERVER.matcher(target).replaceFirst("");
-        int mark = local.indexOf('?');
-        path = mark < 0 ? local : local.substring(0, mark);
-        if (!path.startsWith("/")) {
+        int mark = target.indexOf('?');
+        if (!pathOf(target).startsWith("/")) {
             throw new HttpException(HttpException.BAD_REQUEST, "address must have a path: " + target);
         }
-        if (mark >= 0 && mark < local.length() - 1) {
-            for (String parameter : local.substring(mark + 1).split("&")) {
+        if (mark >= 0 && mark < target.length() - 1) {
+            for (String parameter : target.substring(mark + 1).split("&")) {
                 int equals = parameter.indexOf('=');
                 String name = decoded(equals < 0 ? parameter : parameter.substring(0, equals));
                 parameters
@@ -45,6 +44,13 @@ public final class Request {
                         .add(equals < 0 ? "" : decoded(parameter.substring(equals + 1)));
             }
         }
+    }
+
+    /** The path of a request target, without server and query. */
+    static String pathOf(String target) {
+        String local = SERVER.matcher(target).replaceFirst("");
+        int mark = local.indexOf('?');
+        return mark < 0 ? local : local.substring(0, mark);
     }
 
     private static String decoded(String text) throws HttpException {
@@ -58,16 +64,24 @@ public final class Request {
 
     /** Asks the broker as whoever sent the request. */
     public Login login() throws HttpException {
-        return logins.of(header("Authorization"), address);
+        if (login == null) {
+            login = logins.acquire(header("Authorization"), address);
+        }
+        return login;
+    }
+
+    /** Releases the login. The port calls this after the response body has been generated. */
+    @Override
+    public void close() {
+        if (login != null) {
+            login.close();
+            login = null;
+        }
     }
 
     /** Null if it is not there. */
     String header(String name) {
         return headers.get(name);
-    }
-
-    String path() {
-        return path;
     }
 
     /** All values of a parameter, none if it is not there. */

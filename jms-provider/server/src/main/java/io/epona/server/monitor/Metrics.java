@@ -46,12 +46,15 @@ public final class Metrics {
         BrokerView view = BrokerView.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
         List<Map<String, Object>> shown = first(view.destinations(), limit);
+        List<Labels> labels = shown.stream()
+                .map(row -> Labels.of("destination", row.get("destination").toString()))
+                .toList();
         for (Metric metric : Metric.allOf(Metric.Of.DESTINATION)) {
-            snapshots.add(snapshot(metric, shown));
+            snapshots.add(snapshot(metric, shown, labels));
         }
         Map<String, Object> broker = broker(view);
         for (Metric metric : Metric.allOf(Metric.Of.BROKER)) {
-            snapshots.add(snapshot(metric, List.of(broker)));
+            snapshots.add(snapshot(metric, List.of(broker), List.of(Labels.EMPTY)));
         }
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
@@ -103,29 +106,29 @@ public final class Metrics {
         return List.copyOf(first);
     }
 
-    private static Labels labels(Map<String, Object> row) {
-        Object destination = row.get("destination");
-        return destination == null ? Labels.EMPTY : Labels.of("destination", destination.toString());
-    }
-
-    private static MetricSnapshot snapshot(Metric metric, List<Map<String, Object>> rows) {
+    /** @param labels of each row, shared by all metrics to save heap */
+    private static MetricSnapshot snapshot(Metric metric, List<Map<String, Object>> rows, List<Labels> labels) {
         if (metric.isCounter()) {
             String name = metric.fullName();
             CounterSnapshot.Builder counter = CounterSnapshot.builder()
                     .name(name.substring(0, name.length() - Metric.COUNTER_SUFFIX.length()))
                     .help(metric.meaning());
-            rows.forEach(row -> counter.dataPoint(CounterDataPointSnapshot.builder()
-                    .value(metric.in(row))
-                    .labels(labels(row))
-                    .build()));
+            for (int i = 0; i < rows.size(); i++) {
+                counter.dataPoint(CounterDataPointSnapshot.builder()
+                        .value(metric.in(rows.get(i)))
+                        .labels(labels.get(i))
+                        .build());
+            }
             return counter.build();
         }
         GaugeSnapshot.Builder gauge =
                 GaugeSnapshot.builder().name(metric.fullName()).help(metric.meaning());
-        rows.forEach(row -> gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                .value(metric.in(row))
-                .labels(labels(row))
-                .build()));
+        for (int i = 0; i < rows.size(); i++) {
+            gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                    .value(metric.in(rows.get(i)))
+                    .labels(labels.get(i))
+                    .build());
+        }
         return gauge.build();
     }
 

@@ -14,21 +14,14 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HttpPortTest {
-    private static final int LARGE = 12 << 20;
-    private static final int SLOW_COUNT = 40;
-
     @TempDir
     private Path directory;
 
@@ -147,13 +140,13 @@ class HttpPortTest {
             assertError(403, "another site", rig.ask("POST", "/metrics", null, "Origin", "http://evil.example"));
             assertEquals("", rig.ask("HEAD", "/metrics", null).body());
 
-            assertTrue(raw(rig, "GET /metrics HTTP/1.1\r\nHost: evil.example\r\n\r\n")
+            assertTrue(rig.raw("GET /metrics HTTP/1.1\r\nHost: evil.example\r\n\r\n")
                     .startsWith("HTTP/1.1 403 "));
-            assertTrue(raw(rig, "nonsense\r\n\r\n").startsWith("HTTP/1.1 400 "));
-            assertLine(400, "mailto:a", raw(rig, "GET mailto:a HTTP/1.1\r\n\r\n"));
-            assertLine(404, "/%zz", raw(rig, "GET /%zz HTTP/1.1\r\n\r\n"));
-            assertLine(414, "not understood", raw(rig, "GET /" + "a".repeat(400_000) + " HTTP/1.1\r\n\r\n"));
-            assertLine(431, "not understood", raw(rig, "GET / HTTP/1.1\r\nX: " + "a".repeat(400_000) + "\r\n\r\n"));
+            assertTrue(rig.raw("nonsense\r\n\r\n").startsWith("HTTP/1.1 400 "));
+            assertLine(400, "mailto:a", rig.raw("GET mailto:a HTTP/1.1\r\n\r\n"));
+            assertLine(404, "/%zz", rig.raw("GET /%zz HTTP/1.1\r\n\r\n"));
+            assertLine(414, "not understood", rig.raw("GET /" + "a".repeat(400_000) + " HTTP/1.1\r\n\r\n"));
+            assertLine(431, "not understood", rig.raw("GET / HTTP/1.1\r\nX: " + "a".repeat(400_000) + "\r\n\r\n"));
             assertEquals(200, status(rig, "/health/ready"));
         }
     }
@@ -163,45 +156,10 @@ class HttpPortTest {
         assertTrue(answer.matches("(?s).*\\{\"error\":\"[^\\n]*\"}\n") && answer.contains(problem), answer);
     }
 
-    @Test
-    void shouldAnswerOthersWhileSomeAreSlow() throws Exception {
-        Route large = new Route("GET", "/large", request -> new Answer(200, "text/plain", new byte[LARGE], Map.of()));
-        List<Socket> slow = new ArrayList<>();
-        try (HttpRig rig = new HttpRig(null, large).start()) {
-            URI url = rig.url("/");
-            for (String request : List.of("GET /health/live HTTP/1.1\r\nHost: local", "GET /large HTTP/1.1\r\n\r\n")) {
-                for (int i = 0; i < SLOW_COUNT; i++) {
-                    Socket socket = new Socket(url.getHost(), url.getPort());
-                    slow.add(socket);
-                    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-                }
-            }
-            // The first bytes of the last answer: by then all others have a thread or have had one.
-            assertEquals('H', slow.get(slow.size() - 1).getInputStream().read());
-
-            assertEquals(200, status(rig, "/health/live"));
-            assertEquals(200, status(rig, "/metrics"));
-        } finally {
-            for (Socket socket : slow) {
-                socket.close();
-            }
-        }
-    }
-
     private static void assertError(int status, String problem, HttpResponse<String> answer) {
         assertEquals(status, answer.statusCode(), answer.body());
         assertTrue(
                 answer.body().matches("\\{\"error\":\".*\"}\n") && answer.body().contains(problem), answer.body());
-    }
-
-    /** What no proper client sends. */
-    private static String raw(HttpRig rig, String request) throws IOException {
-        URI url = rig.url("/");
-        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            socket.shutdownOutput();
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 
     @Test

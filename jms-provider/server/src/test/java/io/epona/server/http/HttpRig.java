@@ -9,6 +9,8 @@ import io.epona.server.config.Configuration;
 import io.epona.server.config.ConfiguredBroker;
 import io.epona.server.console.Console;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,15 +19,19 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** A broker, in memory unless it is told otherwise, with its HTTP port, and somebody who asks there. */
 public final class HttpRig implements AutoCloseable {
     public static final String PASSWORD = "correct horse";
+
+    private static final int DEADLINE_MS = 30_000;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final Configuration configuration;
@@ -39,13 +45,18 @@ public final class HttpRig implements AutoCloseable {
      * @param more pages, some perhaps in place of the console's
      */
     public HttpRig(Path users, Route... more) throws Exception {
+        this(users, DEADLINE_MS, more);
+    }
+
+    /** @param timeoutMs after which the port disconnects a client that does not send or read */
+    HttpRig(Path users, long timeoutMs, Route... more) throws Exception {
         configuration = Configuration.defaults().override(ConfigKey.PORT, 0).override(ConfigKey.MEMORY, true);
         if (users != null) {
             configuration.override(ConfigKey.USERS, users);
         }
         List<Route> routes = new ArrayList<>(Console.routes());
         routes.addAll(List.of(more));
-        http = HttpPort.open(configuration, routes);
+        http = HttpPort.open(configuration, routes, timeoutMs);
     }
 
     public static void addUser(Path file, String name, String... roles) throws IOException {
@@ -80,9 +91,7 @@ public final class HttpRig implements AutoCloseable {
     /** @param user null for none */
     public HttpResponse<String> ask(String method, String path, String user, String... headers)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(url(path))
-                .method(method, BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(30));
+        HttpRequest.Builder request = HttpRequest.newBuilder(url(path)).method(method, BodyPublishers.noBody());
         if (user != null) {
             byte[] credentials = (user + ":" + PASSWORD).getBytes(StandardCharsets.UTF_8);
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
@@ -90,7 +99,40 @@ public final class HttpRig implements AutoCloseable {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        return client.send(request.build(), BodyHandlers.ofString());
+        try {
+            // The timeout of a request covers only the headers of its response.
+            return client.sendAsync(request.build(), BodyHandlers.ofString()).get(DEADLINE_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException("request failed: path=" + path, e.getCause());
+        } catch (TimeoutException e) {
+            throw new AssertionError("no complete response: path=" + path, e);
+        }
+    }
+
+    /** Sends raw bytes on a new socket, which has a read timeout and a small receive buffer. */
+    public static Socket send(String url, String request) throws IOException {
+        URI uri = URI.create(url);
+        Socket socket = new Socket();
+        socket.setSoTimeout(DEADLINE_MS);
+        socket.setReceiveBufferSize(64 * 1024);
+        socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), DEADLINE_MS);
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        return socket;
+    }
+
+    /** Reads the status code and leaves the rest of the response unread. */
+    public static int status(Socket socket) throws IOException {
+        String start =
+                new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.US_ASCII);
+        return Integer.parseInt(start.substring("HTTP/1.1 ".length()));
+    }
+
+    /** Sends raw bytes, and returns all that arrives until the port closes the socket. */
+    String raw(String request) throws IOException {
+        try (Socket socket = send(url(), request)) {
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     public HttpResponse<String> get(String path) throws IOException, InterruptedException {
