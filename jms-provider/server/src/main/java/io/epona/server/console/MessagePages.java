@@ -34,6 +34,9 @@ final class MessagePages {
     private static final int DEFAULT_BODY = 10_000;
     private static final int MAX_BODY = 32 * 1024 * 1024;
 
+    /** Decoding UTF-8 briefly takes up to nine times the size of a message, so only one thread does it at a time. */
+    private final Object decoding = new Object();
+
     Answer list(Request request) throws HttpException, JMSException {
         String queue = request.require("queue");
         int offset = request.number("offset", 0, MAX_OFFSET);
@@ -63,10 +66,13 @@ final class MessagePages {
         });
     }
 
-    private static Map<String, Object> fields(Message message, int bodyLimit) throws JMSException, IOException {
+    private Map<String, Object> fields(Message message, int bodyLimit) throws JMSException, IOException {
         Map<String, Object> fields = MessageFields.head(message);
-        fields.put("properties", MessageFields.properties(message));
-        StreamedText body = BodyText.of(message);
+        StreamedText body;
+        synchronized (decoding) {
+            fields.put("properties", MessageFields.properties(message));
+            body = BodyText.of(message);
+        }
         fields.put("bodyKind", MessageFields.bodyKind(message));
         fields.put("bodyLength", body.length());
         fields.put("body", body.truncate(bodyLimit));

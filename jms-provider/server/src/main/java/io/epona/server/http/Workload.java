@@ -8,18 +8,18 @@ package io.epona.server.http;
 public enum Workload {
     /** Health probes. */
     HEALTH(4, 0),
-    /** Scrapes, which hold a row and up to fifteen samples for each destination. */
-    METRICS(3, 2),
+    /** Scrapes, which hold about 1 KiB for each destination that has series of its own. */
+    METRICS(threadsForHeap(), threadsForHeap() / 2),
     /** Handlers that hold a row for each destination. */
     DESTINATIONS(2, 1),
-    /** Handlers that decode messages, which takes up to 100 MiB for one of the maximum size. */
-    BROWSE(browseThreads(), browseThreads() / 2),
+    /** Handlers that hold a decoded message, which takes up to three times its size. */
+    BROWSE(threadsForHeap(), threadsForHeap() / 2),
     /** Handlers that hold at most one page of a report. */
     GENERAL(16, 8);
 
-    private static final long HEAP_PER_BROWSE_THREAD = 256L << 20;
-    private static final int MIN_BROWSE_THREADS = 2;
-    private static final int MAX_BROWSE_THREADS = 16;
+    private static final long HEAP_PER_THREAD = 256L << 20;
+    private static final int MIN_THREADS = 2;
+    private static final int MAX_THREADS = 8;
 
     private final int threads;
     private final int streams;
@@ -29,9 +29,9 @@ public enum Workload {
         this.streams = streams;
     }
 
-    private static int browseThreads() {
-        long affordable = Runtime.getRuntime().maxMemory() / HEAP_PER_BROWSE_THREAD;
-        return (int) Math.max(MIN_BROWSE_THREADS, Math.min(MAX_BROWSE_THREADS, affordable));
+    private static int threadsForHeap() {
+        long affordable = Runtime.getRuntime().maxMemory() / HEAP_PER_THREAD;
+        return (int) Math.max(MIN_THREADS, Math.min(MAX_THREADS, affordable));
     }
 
     int threads() {

@@ -204,7 +204,7 @@ class ResponseStreamingTest {
 
     @Test
     void shouldDisconnectClientsThatStopSendingOrReading() throws Exception {
-        try (HttpRig rig = new HttpRig(null, 500, routes)) {
+        try (HttpRig rig = new HttpRig(null, 1000, routes)) {
             Socket reader = open(rig, "GET /endless HTTP/1.1\r\n\r\n");
             Socket sender = open(rig, "GET /health/live HTTP/1.1\r\nHost: local");
 
