@@ -16,6 +16,7 @@ import io.epona.server.message.SendCommand;
 import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
 import io.epona.server.shell.ErrorLine;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.transaction.TxCommand;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Spec;
             "2:command line not understood",
             "3:the broker refused to start: see its message"
         })
-public final class EponaCli implements Runnable {
+public final class EponaCli implements Runnable, StandardStreams.Owner {
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
@@ -73,6 +74,8 @@ public final class EponaCli implements Runnable {
         COMMANDS.put("cluster", ClusterCommand.class);
     }
 
+    private final StandardStreams streams;
+
     @Spec
     private CommandSpec spec;
 
@@ -90,7 +93,9 @@ public final class EponaCli implements Runnable {
             description = "Shows the version.")
     private boolean isVersionAsked;
 
-    private EponaCli() {}
+    private EponaCli(StandardStreams streams) {
+        this.streams = streams;
+    }
 
     /** Runs a command and ends the process with its code. */
     public static void main(String[] arguments) {
@@ -118,18 +123,27 @@ public final class EponaCli implements Runnable {
 
     /** Runs a command in this process. */
     static int execute(String... arguments) {
-        CommandLine line = new CommandLine(new EponaCli());
+        return commandLine(StandardStreams.ofProcess(), arguments).execute(arguments);
+    }
+
+    /** The parser for these arguments, ready to execute them. */
+    static CommandLine commandLine(StandardStreams streams, String... arguments) {
+        CommandLine line = new CommandLine(new EponaCli(streams));
         // What all the other commands look like would take a third of the time in which a broker starts.
         Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         (named == null ? COMMANDS.values() : List.of(named)).forEach(line::addSubcommand);
         // Output is read again, as a configuration or by scripts, and containers often have no locale but ASCII.
-        return line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+        return line.setOut(new PrintWriter(streams.out(), true, StandardCharsets.UTF_8))
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setAbbreviatedOptionsAllowed(true)
                 .setParameterExceptionHandler(ErrorLine::onUsage)
-                .setExecutionExceptionHandler(ErrorLine::onFailure)
-                .execute(arguments);
+                .setExecutionExceptionHandler(ErrorLine::onFailure);
+    }
+
+    @Override
+    public StandardStreams streams() {
+        return streams;
     }
 
     /** Without a command there is nothing to do. */

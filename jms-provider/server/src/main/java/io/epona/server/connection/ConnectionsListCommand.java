@@ -50,7 +50,7 @@ final class ConnectionsListCommand implements Callable<Integer>, Verbose {
                 "lost",
                 "name");
         try (EponaAdmin admin = options.connect()) {
-            table.print(admin, options.isJson());
+            table.print(admin, options);
         }
         return ExitCode.OK;
     }

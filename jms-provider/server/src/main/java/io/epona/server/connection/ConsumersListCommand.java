@@ -73,7 +73,7 @@ final class ConsumersListCommand implements Callable<Integer>, Verbose {
                 "acknowledgedMs",
                 "slow");
         try (EponaAdmin admin = options.connect()) {
-            table.print(admin, options.isJson());
+            table.print(admin, options);
         }
         return ExitCode.OK;
     }

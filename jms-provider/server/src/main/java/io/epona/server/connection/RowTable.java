@@ -1,7 +1,7 @@
 package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.journal.JournalSource;
+import io.epona.server.shell.AdminOptions;
 import io.epona.server.text.Json;
 import io.epona.server.text.Table;
 import jakarta.jms.JMSException;
@@ -19,9 +19,9 @@ public record RowTable(String report, String about, String[] headings, String...
     private static final String TIME = "Ms";
 
     /** Prints all rows. */
-    public void print(EponaAdmin admin, boolean isJson) throws JMSException {
-        try (PrintWriter out = JournalSource.output()) {
-            if (isJson) {
+    public void print(EponaAdmin admin, AdminOptions options) throws JMSException {
+        try (PrintWriter out = options.output()) {
+            if (options.isJson()) {
                 admin.forEachRow(report, about, row -> out.println(Json.of(row)));
                 return;
             }

@@ -1,7 +1,6 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.journal.JournalSource;
 import io.epona.server.shell.AdminOptions;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
@@ -47,7 +46,7 @@ final class DestinationsListCommand implements Callable<Integer>, Verbose {
     public Integer call() throws CommandException, JMSException, IOException {
         options.begin();
         try (EponaAdmin admin = options.connect();
-                PrintWriter out = JournalSource.output()) {
+                PrintWriter out = options.output()) {
             if (options.isJson()) {
                 admin.forEachDestination(pattern, info -> out.println(Json.of(DestinationFields.of(info))));
             } else {

@@ -5,7 +5,6 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.demo.Destinations;
-import io.epona.server.journal.JournalSource;
 import io.epona.server.shell.AdminOptions;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
@@ -50,7 +49,7 @@ final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
         options.begin();
         String name = AdminOptions.requireName(destination);
         try (EponaAdmin admin = options.connect();
-                PrintWriter out = JournalSource.output()) {
+                PrintWriter out = options.output()) {
             boolean isTopic = Destinations.isTopic(destination);
             DestinationInfo info = isTopic ? admin.topic(name) : admin.queue(name);
             if (info == null) {

@@ -2,12 +2,6 @@ package io.epona.server.journal;
 
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
-import java.io.BufferedWriter;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.OutputStreamWriter;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
@@ -28,11 +22,5 @@ final class JournalDirectory {
         }
         Path journal = directory.resolve("journal");
         return Files.isDirectory(journal) ? journal : directory;
-    }
-
-    /** Standard output in UTF-8, whatever the terminal is set to, and buffered. */
-    static PrintWriter output() {
-        return new PrintWriter(new BufferedWriter(
-                new OutputStreamWriter(new FileOutputStream(FileDescriptor.out), StandardCharsets.UTF_8)));
     }
 }

@@ -9,6 +9,7 @@ import io.epona.server.Nearest;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class JournalDumpCommand implements Callable<Integer>, Verbose {
         checkTypes();
         PrintWriter err = spec.commandLine().getErr();
         JournalInspection inspection = source.open();
-        try (PrintWriter out = JournalSource.output()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), new EffectReader(withBodies));
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEnd end = inspection.read(dump);

@@ -5,6 +5,7 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class JournalExportCommand implements Callable<Integer>, Verbose {
     public Integer call() throws CommandException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
         PrintWriter err = spec.commandLine().getErr();
-        try (PrintWriter out = JournalDirectory.output()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             boolean isComplete = new JournalExport(directory.path(), selection, out, err).run();
             return isComplete && !out.checkError() ? ExitCode.OK : ExitCode.FAILED;
         }

@@ -5,6 +5,7 @@ import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.Progress;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.text.FieldText;
@@ -93,7 +94,7 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
             messages.readHeader();
             boolean isDone = importTo(messages);
             messages.warnings().forEach(err::println);
-            try (PrintWriter out = JournalDirectory.output()) {
+            try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
                 Map<String, Object> summary = messages.summary();
                 out.println(isJson ? Json.of(summary) : FieldText.of(summary));
             }
@@ -105,7 +106,8 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
     }
 
     private ImportSource source() throws IOException {
-        return new ImportSource(file == null ? MessageSource.input(System.in) : MessageSource.file(file));
+        return new ImportSource(
+                file == null ? MessageSource.input(StandardStreams.of(spec).in()) : MessageSource.file(file));
     }
 
     private boolean importTo(MessagesImport messages) throws CommandException, IOException, JMSException {

@@ -5,6 +5,7 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.text.Json;
@@ -62,7 +63,7 @@ final class JournalRepairCommand implements Callable<Integer>, Verbose {
         PrintWriter err = spec.commandLine().getErr();
         JournalRepair repair = new JournalRepair(source.directory(), source.path(), target, err);
         repair.run();
-        try (PrintWriter out = JournalDirectory.output()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             RepairReport report = new RepairReport(repair, target);
             if (source.isJson()) {
                 out.println(Json.of(report.fields()));

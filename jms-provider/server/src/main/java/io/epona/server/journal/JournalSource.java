@@ -4,13 +4,12 @@ import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CommandException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Which journal a tool reads, and in which form it says what it found. */
-public final class JournalSource {
+final class JournalSource {
     @Mixin
     private JournalDirectory directory;
 
@@ -33,9 +32,5 @@ public final class JournalSource {
 
     JournalInspection open() throws CommandException, IOException, JournalOpenException {
         return JournalInspection.open(directory.path());
-    }
-
-    public static PrintWriter output() {
-        return JournalDirectory.output();
     }
 }

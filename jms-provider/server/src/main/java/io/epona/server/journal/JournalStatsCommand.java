@@ -8,6 +8,7 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.text.Json;
@@ -55,7 +56,7 @@ final class JournalStatsCommand implements Callable<Integer>, Verbose {
         WholeGroups groups = new WholeGroups(inspection);
         JournalStatistics statistics = groups.read(() -> new JournalStatistics(progress));
         JournalEnd end = groups.end();
-        try (PrintWriter out = JournalSource.output()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             StatisticsReport report = new StatisticsReport(inspection, statistics, end);
             if (source.isJson()) {
                 out.println(Json.of(report.fields()));

@@ -12,6 +12,7 @@ import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ErrorLine;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.text.Json;
@@ -61,7 +62,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
     @Override
     public Integer call() throws CommandException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
-        try (PrintWriter out = JournalSource.output()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             return verify(out);
         }
     }

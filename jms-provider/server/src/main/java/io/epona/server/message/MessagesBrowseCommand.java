@@ -1,6 +1,5 @@
 package io.epona.server.message;
 
-import io.epona.server.journal.JournalSource;
 import io.epona.server.shell.AdminOptions;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ConnectionOptions;
@@ -58,7 +57,7 @@ final class MessagesBrowseCommand implements Callable<Integer>, Verbose {
                 Session session = connection.createSession();
                 QueueBrowser browser = session.createBrowser(
                         session.createQueue(name), selection.selector().isEmpty() ? null : selection.selector());
-                PrintWriter out = JournalSource.output()) {
+                PrintWriter out = options.output()) {
             connection.start();
             Enumeration<?> messages = browser.getEnumeration();
             for (long count = 0; count < limit && messages.hasMoreElements(); count++) {

@@ -42,7 +42,7 @@ final class MessagesDelayedCommand implements Callable<Integer>, Verbose {
         options.begin();
         try (EponaAdmin admin = options.connect()) {
             new RowTable("delayedMessages", queue, HEADINGS, "messageId", "dueMs", "timestampMs", "deliveries", "bytes")
-                    .print(admin, options.isJson());
+                    .print(admin, options);
         }
         return ExitCode.OK;
     }

@@ -83,7 +83,7 @@ final class MessagesFindCommand implements Callable<Integer>, Verbose {
         options.begin();
         try (EponaAdmin admin = options.connect()) {
             new RowTable(PastSearch.REPORT, about, HEADINGS, "messageId", "destination", "cameMs", "state", "bytes")
-                    .print(admin, options.isJson());
+                    .print(admin, options);
         }
         return ExitCode.OK;
     }

@@ -45,7 +45,7 @@ final class MessagesTraceCommand implements Callable<Integer>, Verbose {
         options.begin();
         try (EponaAdmin admin = options.connect()) {
             new RowTable("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
-                    .print(admin, options.isJson());
+                    .print(admin, options);
         }
         return ExitCode.OK;
     }

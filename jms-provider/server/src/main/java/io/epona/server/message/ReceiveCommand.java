@@ -8,6 +8,7 @@ import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Interruption;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.Progress;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import jakarta.jms.Connection;
@@ -15,8 +16,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -87,8 +86,7 @@ public final class ReceiveCommand implements Callable<Integer>, Verbose {
         }
         Progress progress = new Progress(spec.commandLine().getErr(), "received");
         Reception reception = new Reception(
-                // The stream behind System.out would swallow a failed write, and the message with it.
-                new FileOutputStream(FileDescriptor.out),
+                StandardStreams.of(spec).out(),
                 progress,
                 count == null ? Long.MAX_VALUE : count,
                 isFollowing ? Long.MAX_VALUE : timeoutMs);

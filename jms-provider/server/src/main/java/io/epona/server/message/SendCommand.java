@@ -8,6 +8,7 @@ import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Interruption;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.Progress;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.text.MessageSource;
@@ -147,7 +148,7 @@ public final class SendCommand implements Callable<Integer>, Verbose {
         if (input != null && input.count != null) {
             return MessageSource.generated(input.count, size);
         }
-        return input == null ? MessageSource.input(System.in) : MessageSource.file(input.file);
+        return input == null ? MessageSource.input(StandardStreams.of(spec).in()) : MessageSource.file(input.file);
     }
 
     private boolean isTransacted() {

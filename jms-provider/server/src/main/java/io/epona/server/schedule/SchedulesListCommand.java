@@ -37,7 +37,7 @@ final class SchedulesListCommand implements Callable<Integer>, Verbose {
         options.begin();
         try (EponaAdmin admin = options.connect()) {
             new RowTable("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
-                    .print(admin, options.isJson());
+                    .print(admin, options);
         }
         return ExitCode.OK;
     }

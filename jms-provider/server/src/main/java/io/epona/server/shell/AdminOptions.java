@@ -5,11 +5,17 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.demo.Destinations;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.io.PrintWriter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** What all commands for administrators take. */
 public final class AdminOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
     @Mixin
     private BrokerAddress broker;
 
@@ -21,6 +27,11 @@ public final class AdminOptions {
 
     public boolean isJson() {
         return isJson;
+    }
+
+    /** Buffered standard output, for a listing. The caller closes it. */
+    public PrintWriter output() {
+        return StandardStreams.of(command).bufferedOut();
     }
 
     public boolean isVerbose() {

@@ -6,6 +6,7 @@ import io.epona.protocol.scram.ScramVerifier;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Passwords;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VersionLine;
 import java.io.Console;
 import java.io.IOException;
@@ -16,8 +17,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Adds a user. */
 @Command(
@@ -33,6 +36,9 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {"0:the user is in the file", "1:failed", "2:command line not understood"})
 final class UsersAddCommand implements Callable<Integer> {
     private static final int RANDOM_BITS = 256;
+
+    @Spec
+    private CommandSpec spec;
 
     @Parameters(paramLabel = "NAME", description = "The user's name, without spaces.")
     private String name;
@@ -87,7 +93,7 @@ final class UsersAddCommand implements Callable<Integer> {
         } else if (passwordFile != null) {
             return Passwords.ofFile(passwordFile);
         } else if (console == null) {
-            return Passwords.ofInput(System.in);
+            return Passwords.ofInput(StandardStreams.of(spec).in());
         }
         String password = Passwords.ofConsole(console, "Password of " + name);
         if (!password.equals(Passwords.ofConsole(console, "Again"))) {
