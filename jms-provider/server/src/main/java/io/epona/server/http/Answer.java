@@ -4,7 +4,6 @@ import io.epona.server.text.Json;
 import io.epona.server.text.TextSink;
 import jakarta.jms.JMSException;
 import java.io.BufferedWriter;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
@@ -88,17 +87,6 @@ public record Answer(int status, String type, Body content, Map<String, String> 
     /** Buffered, because an {@link OutputStreamWriter} alone copies each string as a whole. */
     private static Writer writer(OutputStream out) {
         return new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
-    }
-
-    /** Generates the whole body in memory, without any limit. The port streams {@link #content} instead. */
-    public byte[] body() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            content.writeTo(out);
-        } catch (IOException | JMSException e) {
-            throw new IllegalStateException("response body failed: cause=" + e.getMessage(), e);
-        }
-        return out.toByteArray();
     }
 
     /** In one line, what is wrong. */

@@ -2,6 +2,7 @@ package io.epona.server.http;
 
 import io.epona.broker.EponaBroker;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.protocol.tls.TlsException;
@@ -210,7 +211,9 @@ public final class HttpPort implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, END_S, TimeUnit.SECONDS).awaitUninterruptibly(END_S, TimeUnit.SECONDS);
+        if (!loop.shutdownGracefully(0, END_S, TimeUnit.SECONDS).awaitUninterruptibly(END_S, TimeUnit.SECONDS)) {
+            WaitTimeouts.warn("httpEventLoopExit", TimeUnit.SECONDS.toMillis(END_S));
+        }
         pages.close();
         logins.close();
     }

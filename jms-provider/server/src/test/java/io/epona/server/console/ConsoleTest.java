@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.http.Answer;
 import io.epona.server.http.HttpRig;
 import io.epona.server.http.Route;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -36,9 +39,8 @@ class ConsoleTest {
     @TempDir
     private Path directory;
 
-    private static Map<?, ?> description() throws IOException {
-        String text = new String(
-                StaticFile.ALL.get(StaticFile.ALL.size() - 1).answer().body(), StandardCharsets.UTF_8);
+    private static Map<?, ?> description() throws IOException, JMSException {
+        String text = bodyOf(StaticFile.ALL.get(StaticFile.ALL.size() - 1).answer());
         return (Map<?, ?>) Schema.parse(text);
     }
 
@@ -256,7 +258,7 @@ class ConsoleTest {
         Set<String> there = Console.routes().stream().map(Route::path).collect(Collectors.toSet());
         int count = 0;
         for (StaticFile file : StaticFile.ALL) {
-            String text = new String(file.answer().body(), StandardCharsets.UTF_8);
+            String text = bodyOf(file.answer());
             assertFalse(text.contains("innerHTML") || text.contains("insertAdjacentHTML"), file.name());
             Matcher names = FILE.matcher(text);
             while (names.find()) {
@@ -265,5 +267,11 @@ class ConsoleTest {
             }
         }
         assertTrue(count >= 5, "names=" + count);
+    }
+
+    private static String bodyOf(Answer answer) throws IOException, JMSException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        answer.content().writeTo(body);
+        return body.toString(StandardCharsets.UTF_8);
     }
 }
