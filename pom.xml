@@ -31,6 +31,7 @@
 
     <modules>
         <module>bom</module>
+        <module>test-support</module>
         <module>buffer</module>
         <module>journal</module>
         <module>jms-provider/protocol</module>
@@ -42,6 +43,7 @@
         <module>jms-provider/distribution</module>
         <module>tck-tests</module>
         <module>perf</module>
+        <module>test-summary</module>
     </modules>
 
     <properties>
@@ -52,6 +54,16 @@
         <maven.deploy.skip>false</maven.deploy.skip>
         <!-- The phase in which config/api is written anew: see CONTRIBUTING.md. -->
         <epona.api.write>none</epona.api.write>
+        <!-- Deadlines of a test or life-cycle method, and of a test JVM. The JVM's own deadline dumps the threads; Surefire's,
+             in seconds, is for a JVM that cannot even do that. -->
+        <epona.test.timeout>3m</epona.test.timeout>
+        <epona.test.forkTimeout>30m</epona.test.forkTimeout>
+        <surefire.timeout>2100</surefire.timeout>
+        <!-- Test JVMs at once: while one waits for a timer, the disk or a child process, the other uses the cores. -->
+        <forkCount>2</forkCount>
+        <!-- C2 would take half the CPU time of these short runs. The long ones have it. -->
+        <epona.test.jit>-XX:TieredStopAtLevel=1</epona.test.jit>
+        <epona.test.jvm>-ea -Xmx512m ${epona.test.jit} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
 
         <aeron.version>1.51.0</aeron.version>
         <!-- Agrona is the version that Aeron asks for. -->
@@ -117,6 +129,12 @@
                 <groupId>io.epona</groupId>
                 <artifactId>epona-cluster</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-test-support</artifactId>
+                <version>${project.version}</version>
+                <scope>test</scope>
             </dependency>
             <dependency>
                 <groupId>io.aeron</groupId>
@@ -208,6 +226,9 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.5.4</version>
+                    <configuration>
+                        <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
+                    </configuration>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -290,7 +311,7 @@
                                     </uptodate>
                                     <delete dir="${project.build.directory}/generated-sources/sbe" unless:set="sbe.uptodate" xmlns:unless="ant:unless" />
                                     <mkdir dir="${project.build.directory}/generated-sources/sbe" />
-                                    <java classname="uk.co.real_logic.sbe.SbeTool" classpathref="maven.plugin.classpath" fork="true" failonerror="true" unless:set="sbe.uptodate" xmlns:unless="ant:unless">
+                                    <java classname="uk.co.real_logic.sbe.SbeTool" classpathref="maven.plugin.classpath" fork="true" timeout="300000" failonerror="true" unless:set="sbe.uptodate" xmlns:unless="ant:unless">
                                         <jvmarg value="--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED" />
                                         <jvmarg value="-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe" />
                                         <jvmarg value="-Dsbe.target.language=Java" />
@@ -356,9 +377,11 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.4</version>
                 <configuration>
-                    <argLine>-ea -Xmx512m -Djava.io.tmpdir=&quot;${project.build.directory}&quot;</argLine>
+                    <argLine>${epona.test.jvm}</argLine>
                     <trimStackTrace>false</trimStackTrace>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                    <!-- The same order everywhere, in which the server's longest classes come first. -->
+                    <runOrder>reversealphabetical</runOrder>
                 </configuration>
             </plugin>
             <plugin>
@@ -430,7 +453,7 @@
                     <outputFormat>json</outputFormat>
                     <outputName>epona-sbom</outputName>
                     <includeTestScope>false</includeTestScope>
-                    <excludeArtifactId>epona-bom</excludeArtifactId>
+                    <excludeArtifactId>epona-bom,epona-test-support,epona-test-summary</excludeArtifactId>
                 </configuration>
                 <executions>
                     <execution>
@@ -445,6 +468,39 @@
         </plugins>
     </build>
     <profiles>
+        <!-- mvn test -Pquick: the inner loop, without style checks, system tests and the classes tagged "slow". -->
+        <profile>
+            <id>quick</id>
+            <properties>
+                <spotless.check.skip>true</spotless.check.skip>
+                <checkstyle.skip>true</checkstyle.skip>
+                <excludedGroups>slow</excludedGroups>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <excludes>
+                                <exclude>**/*SystemTest.java</exclude>
+                                <exclude>**/*$*</exclude>
+                            </excludes>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- Long runs. The modules say which of their tests grow, and by how much. -->
+        <profile>
+            <id>soak</id>
+            <properties>
+                <epona.test.jit>-XX:TieredStopAtLevel=4</epona.test.jit>
+                <epona.test.timeout>24h</epona.test.timeout>
+                <epona.test.forkTimeout>48h</epona.test.forkTimeout>
+                <surefire.timeout>180000</surefire.timeout>
+            </properties>
+        </profile>
         <!-- What a repository asks for besides: sources and Javadoc of all that is deployed. See CONTRIBUTING.md. -->
         <profile>
             <id>release</id>

@@ -17,5 +17,9 @@
             <groupId>org.agrona</groupId>
             <artifactId>agrona</artifactId>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 </project>

@@ -25,6 +25,10 @@
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 
     <build>
@@ -33,8 +37,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
+                    <!-- The nodes poll, and take both cores. -->
+                    <forkCount>1</forkCount>
                     <!-- As the root's, with what Aeron needs. -->
-                    <argLine>-ea -Xmx512m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED</argLine>
+                    <argLine>${epona.test.jvm} --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED</argLine>
                 </configuration>
             </plugin>
         </plugins>

@@ -13,6 +13,8 @@
     <description>An append-only log of records, synced in groups.</description>
 
     <properties>
+        <!-- These tests spend their time in checksums and scans, where C2 pays off. -->
+        <epona.test.jit>-XX:TieredStopAtLevel=4</epona.test.jit>
         <epona.sbe.schema>epona-journal.xml</epona.sbe.schema>
         <jmh.version>1.37</jmh.version>
         <!-- Jazzer loads an agent and native code; that is no news to anybody who reads the build's output. -->
@@ -50,6 +52,10 @@
             <artifactId>jazzer-junit</artifactId>
             <version>0.24.0</version>
             <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
         </dependency>
     </dependencies>
 
@@ -98,7 +104,7 @@
                             <includes>
                                 <include>**/*FuzzTest.java</include>
                             </includes>
-                            <argLine>-ea -Xmx512m ${epona.fuzz.flags} -Djava.io.tmpdir=&quot;${project.build.directory}&quot;</argLine>
+                            <argLine>${epona.test.jvm} ${epona.fuzz.flags}</argLine>
                         </configuration>
                     </execution>
                 </executions>
@@ -116,7 +122,7 @@
                 <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</epona.fuzz.flags>
             </properties>
         </profile>
-        <!-- mvn -Psoak -pl buffer,journal verify: the model test for as long as epona.minutes says. -->
+        <!-- mvn -Psoak -pl journal -am verify: the model test for as long as epona.minutes says. -->
         <profile>
             <id>soak</id>
             <build>
@@ -143,10 +149,13 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Pfuzz -pl buffer,journal verify: real fuzzing, ten minutes; what it finds it leaves below
+        <!-- mvn -Pfuzz -pl journal -am verify: real fuzzing, ten minutes; what it finds it leaves below
              src/test/resources. -->
         <profile>
             <id>fuzz</id>
+            <properties>
+                <epona.test.timeout>15m</epona.test.timeout>
+            </properties>
             <build>
                 <plugins>
                     <plugin>

@@ -168,6 +168,10 @@
             <version>${narayana.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 
     <build>
@@ -249,7 +253,9 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <argLine>-ea -Xmx512m -Djava.io.tmpdir=&quot;${project.build.directory}&quot;</argLine>
+                    <!-- One application server at a time. -->
+                    <forkCount>1</forkCount>
+                    <argLine>${epona.test.jvm}</argLine>
                     <trimStackTrace>false</trimStackTrace>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
                     <!-- With the other tests', for who counts them. -->
@@ -343,6 +349,12 @@
         <!-- Further servers, which are as large and take as long. -->
         <profile>
             <id>servers</id>
+            <properties>
+                <epona.test.jit>-XX:TieredStopAtLevel=4</epona.test.jit>
+                <epona.test.timeout>30m</epona.test.timeout>
+                <epona.test.forkTimeout>4h</epona.test.forkTimeout>
+                <surefire.timeout>15000</surefire.timeout>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -604,6 +616,11 @@
         <!-- What the specification's own suite has for web applications and beans, from -Depona.suite=DIRECTORY. -->
         <profile>
             <id>suite</id>
+            <properties>
+                <epona.test.timeout>30m</epona.test.timeout>
+                <epona.test.forkTimeout>12h</epona.test.forkTimeout>
+                <surefire.timeout>45000</surefire.timeout>
+            </properties>
             <build>
                 <plugins>
                     <plugin>

@@ -37,14 +37,8 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>org.junit.platform</groupId>
-            <artifactId>junit-platform-launcher</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>ch.qos.logback</groupId>
-            <artifactId>logback-classic</artifactId>
-            <scope>test</scope>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
         </dependency>
     </dependencies>
 
@@ -180,6 +174,8 @@
             <id>tck</id>
             <properties>
                 <epona.testClasses>tck-classes</epona.testClasses>
+                <epona.test.forkTimeout>4h</epona.test.forkTimeout>
+                <surefire.timeout>15000</surefire.timeout>
                 <jms-tck.version>11.0.0</jms-tck.version>
                 <jms-tck.common.version>11.1.0</jms-tck.common.version>
                 <jms-tck.timeoutMs>10000</jms-tck.timeoutMs>
@@ -276,7 +272,8 @@
                                         <exclude>com/sun/ts/tests/jms/ee/**</exclude>
                                         <exclude>com/sun/ts/tests/jms/ee20/**</exclude>
                                     </excludes>
-                                    <argLine>-ea -Xmx512m -Djava.io.tmpdir=&quot;${project.build.directory}&quot;</argLine>
+                                    <forkCount>1</forkCount>
+                                    <argLine>${epona.test.jvm}</argLine>
                                     <trimStackTrace>false</trimStackTrace>
                                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
                                     <systemPropertyVariables>
@@ -294,7 +291,7 @@
                                         <configurationParameters>
                                             junit.jupiter.testmethod.order.default = org.junit.jupiter.api.MethodOrderer$MethodName
                                             junit.jupiter.execution.timeout.testable.method.default = 240 s
-                                            junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+                                            junit.jupiter.extensions.autodetection.enabled = false
                                         </configurationParameters>
                                     </properties>
                                 </configuration>

@@ -31,6 +31,10 @@
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

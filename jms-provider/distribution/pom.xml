@@ -60,6 +60,10 @@
             <type>pom</type>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 
     <build>
@@ -100,7 +104,7 @@
                         </goals>
                         <configuration>
                             <target>
-                                <java classname="io.epona.distribution.SettingsFile" classpathref="maven.compile.classpath" fork="true" failonerror="true">
+                                <java classname="io.epona.distribution.SettingsFile" classpathref="maven.compile.classpath" fork="true" timeout="300000" failonerror="true">
                                     <arg value="${project.build.directory}/conf/epona.properties" />
                                 </java>
                             </target>
@@ -274,6 +278,7 @@
                                 <goal>test</goal>
                             </goals>
                             <streamLogsOnFailures>true</streamLogsOnFailures>
+                            <timeoutInSeconds>600</timeoutInSeconds>
                             <skipInstallation>${skipTests}</skipInstallation>
                             <skipInvocation>${skipTests}</skipInvocation>
                         </configuration>

@@ -47,6 +47,10 @@
             <classifier>linux-aarch_64</classifier>
             <scope>runtime</scope>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

@@ -122,6 +122,10 @@
             <version>2.3.232</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
     </dependencies>
 
     <build>
@@ -206,7 +210,24 @@
     </build>
 
     <profiles>
-        <!-- The tests that always run, for long: 2,000 kills, and a backlog of ten million messages (11 GB on disk). -->
+        <profile>
+            <id>quick</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>twin</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- The tests that always run, for long: 2,000 kills, the whole XA crash matrix, and a backlog of ten million messages (11 GB on disk). -->
         <profile>
             <id>soak</id>
             <properties>

@@ -21,10 +21,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this process that agree by Aeron, without brokers. */
+@Tag("slow")
 class AeronAgreementTest {
     private static final int NODES = 3;
     private static final int SMALL = 8;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * One run that rolls, reclaims, recycles and writes checkpoints, with a crash before each change of the disk, which is one
  * after the change before it as well, and at the end.
  */
+@Tag("slow")
 class CrashPointTest {
     /** To go on with what a crash has left takes long. */
     private static final int CRASHES_PER_CONTINUATION = 20;

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Crashes a journal at random moments, again and again, on a disk that loses and reorders what was not forced. */
+@Tag("slow")
 class CrashTest {
     private static final int SEED_COUNT = 400;
     private static final int CRASHES_PER_SEED = 4;

@@ -166,9 +166,10 @@ class JournalInspectionTest implements JournalVisitor {
                 }
             });
             writer.start();
-            for (int i = 0; i < 50; i++) {
+            int readCount = 0;
+            do {
                 read();
-            }
+            } while (++readCount < 50 && writer.isAlive());
             isDone.set(true);
             writer.join();
         }

@@ -2,6 +2,7 @@ package io.epona.journal;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.seeds=n} that many, {@code -Depona.minutes=n} as many as fit.
  */
+@Tag("slow")
 class ModelTest {
     private static final int CRASHES_PER_SEED = 6;
     private static final int SEED_COUNT = 150;

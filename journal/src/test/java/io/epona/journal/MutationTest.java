@@ -1,9 +1,11 @@
 package io.epona.journal;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** As {@link MutationFuzzTest}, led by chance: quick, and on any JVM. */
+@Tag("slow")
 class MutationTest {
     private static final int TRIES = 2_000;
     private static final Mutation MUTATION = Mutation.create();

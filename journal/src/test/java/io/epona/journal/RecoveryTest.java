@@ -14,8 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RecoveryTest {
     private static final String FIRST = SegmentHeader.fileName(0);
     private static final String SECOND = SegmentHeader.fileName(TestJournal.SEGMENT_LENGTH);

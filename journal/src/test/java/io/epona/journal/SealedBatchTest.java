@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An owner who asks others before anything of a batch may reach the disk. */
+@Tag("slow")
 class SealedBatchTest {
     private static final int SEEDS = 50;
     private static final int STEPS = 200;

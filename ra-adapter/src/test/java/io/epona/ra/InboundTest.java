@@ -11,6 +11,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.testing.Ports;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -51,7 +52,7 @@ class InboundTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(0).start();
+        broker = EponaBroker.builder().inMemory().port(Ports.next()).start();
         server = Server.start(broker.uri());
         factory = server.pool();
         spec.setDestination("in");

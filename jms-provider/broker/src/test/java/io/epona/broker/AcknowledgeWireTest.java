@@ -14,6 +14,7 @@ import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
+import io.epona.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +38,10 @@ class AcknowledgeWireTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().dataDirectory(directory).port(0).start();
+        broker = EponaBroker.builder()
+                .dataDirectory(directory)
+                .port(Ports.next())
+                .start();
     }
 
     @AfterEach

@@ -24,8 +24,11 @@ class GoldenReturnsTest {
     @Test
     void shouldReadTheDeliveryCountsOfVersion6() throws Exception {
         GoldenSegment.restore(GOLDEN, directory);
-        try (EponaBroker broker =
-                        EponaBroker.builder().dataDirectory(directory).port(0).start();
+        try (EponaBroker broker = EponaBroker.builder()
+                        .dataDirectory(directory)
+                        .port(0)
+                        .resumeGraceMs(0)
+                        .start();
                 WireClient client = consume(broker, 3)) {
             assertEquals(
                     List.of("m1:2", "m2:2", "m3:1"), List.of(delivery(client), delivery(client), delivery(client)));

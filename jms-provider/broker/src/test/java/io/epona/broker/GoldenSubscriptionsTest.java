@@ -37,8 +37,11 @@ class GoldenSubscriptionsTest {
     @Test
     void shouldReadSharedOnesAndOnesWithNoLocalAndPatterns() throws Exception {
         GoldenSegment.restore(GOLDEN, directory);
-        try (EponaBroker broker =
-                        EponaBroker.builder().dataDirectory(directory).port(0).start();
+        try (EponaBroker broker = EponaBroker.builder()
+                        .dataDirectory(directory)
+                        .port(0)
+                        .resumeGraceMs(0)
+                        .start();
                 WireClient local = connect(broker, 3, "golden");
                 WireClient other = connect(broker, 4, "")) {
             openDeaf(local).read(ConsumerOpenedDecoder.TEMPLATE_ID);

@@ -14,6 +14,7 @@ import io.epona.protocol.wire.HeldRefusedDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
+import io.epona.testing.Ports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -41,7 +42,10 @@ class HeldWireTest {
     /** A client that has received all messages of a queue, and lost its connection. */
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().dataDirectory(directory).port(0).start();
+        broker = EponaBroker.builder()
+                .dataDirectory(directory)
+                .port(Ports.next())
+                .start();
         client = connect(CONNECTION, Protocol.VERSION, false);
         for (int i = 1; i <= COUNT; i++) {
             client.send(1, i, false, "orders", "m" + i);

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a socket brings, its sender gets a reason and is closed, and a well-behaved client notices nothing. */
+@Tag("slow")
 class MalformedInputTest {
     @TempDir
     Path directory;

@@ -29,6 +29,7 @@ class RedeliveryWireTest {
         return EponaBroker.builder()
                 .dataDirectory(directory)
                 .port(0)
+                .resumeGraceMs(1_000)
                 .destinations(DestinationSettings.DEFAULT.with("#", policy))
                 .start();
     }

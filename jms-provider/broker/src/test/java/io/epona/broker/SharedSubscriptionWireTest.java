@@ -36,7 +36,11 @@ class SharedSubscriptionWireTest {
 
     @Test
     void shouldGiveWhatADeadClientHadToTheOthers() throws Exception {
-        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+        try (EponaBroker broker = EponaBroker.builder()
+                        .inMemory()
+                        .port(0)
+                        .resumeGraceMs(300)
+                        .start();
                 WireClient living = connect(broker, 1)) {
             try (WireClient dying = connect(broker, 2)) {
                 for (int consumer = 1; consumer <= 2; consumer++) {
@@ -57,7 +61,11 @@ class SharedSubscriptionWireTest {
 
     @Test
     void shouldEndWithTheGraceOfItsLastConsumer() throws Exception {
-        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+        try (EponaBroker broker = EponaBroker.builder()
+                        .inMemory()
+                        .port(0)
+                        .resumeGraceMs(300)
+                        .start();
                 WireClient living = connect(broker, 1)) {
             try (WireClient dying = connect(broker, 2)) {
                 dying.openSharedConsumer(1, 1, "t", "s", false).read(ConsumerOpenedDecoder.TEMPLATE_ID);

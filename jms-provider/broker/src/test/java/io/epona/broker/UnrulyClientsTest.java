@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} as many as fit.
  */
+@Tag("slow")
 class UnrulyClientsTest {
     private static final int SEED_COUNT = 4;
     private static final int STARTS = 3;

@@ -22,11 +22,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a listener can do while something waits for it to close or to stop, and what ends for all others. */
+@Tag("slow")
 class ClosingTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final Queue REPLIES = new EponaQueue("replies");

@@ -11,6 +11,7 @@ import io.epona.protocol.wire.CloseConsumerDecoder;
 import io.epona.protocol.wire.CloseSessionDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.SendDecoder;
+import io.epona.testing.ExpectsBackgroundFailure;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** How long a close waits for a broker that says nothing, or is gone, and what it tells then. */
+@ExpectsBackgroundFailure("wait timed out:")
 class ClosingWithoutAnswerTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     /** So many that a close could not wait for each of them. */

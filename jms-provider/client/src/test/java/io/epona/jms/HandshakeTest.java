@@ -6,18 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.HelloDecoder;
+import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a connection comes to be. */
+@Tag("slow")
 class HandshakeTest {
     private final FakeBroker broker = new FakeBroker();
 
@@ -83,7 +84,7 @@ class HandshakeTest {
 
     @Test
     void shouldTryTheNextHost() throws Exception {
-        String uri = "epona://127.0.0.1:" + freePort() + "," + broker.uri().substring("epona://".length());
+        String uri = "epona://127.0.0.1:" + Ports.next() + "," + broker.uri().substring("epona://".length());
         try (Connection connection = new EponaConnectionFactory(uri).createConnection()) {
             connection.start();
 
@@ -93,8 +94,8 @@ class HandshakeTest {
 
     @Test
     void shouldNameEveryAddressTriedInVain() throws IOException {
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.next();
+        int second = Ports.next();
         String uri = "epona://127.0.0.1:" + first + ",127.0.0.1:" + second;
 
         JMSException e = assertThrows(JMSException.class, () -> new EponaConnectionFactory(uri).createConnection());
@@ -128,11 +129,5 @@ class HandshakeTest {
                 assertThrows(JMSException.class, () -> new EponaConnectionFactory("vm://nobody").createConnection());
 
         assertEquals("EPONA-1013", e.getErrorCode());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

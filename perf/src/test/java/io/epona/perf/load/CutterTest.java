@@ -15,9 +15,11 @@ import io.epona.perf.workload.Span;
 import io.epona.perf.workload.Workload;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumers that are cut off for longer than the broker waits for them, under the ledger. */
+@Tag("slow")
 class CutterTest {
     private static final int GRACE_MS = 200;
 

@@ -14,9 +14,11 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A provider that does what it must not is found out, by a whole run. */
+@Tag("slow")
 class PlantedFaultTest extends BrokerTest {
     private static final int VICTIM = 20;
 

@@ -32,7 +32,7 @@ import org.opentest4j.TestAbortedException;
  * of its own, so that tests do not meet. What a test opens here is closed after it.
  */
 @ExtendWith(ProviderExtension.class)
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(60)
 public abstract class ConformanceTest {
     /** Milliseconds until what should come counts as missing. */
     protected static final long TIMEOUT_MS = 10_000;

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random work on a queue with groups against what must always hold; {@code -Depona.seed=n} repeats a run. */
+@Tag("slow")
 class GroupModelTest {
     private static final int RUNS = 300;
     private static final int STEPS = 3_000;

@@ -1,0 +1,80 @@
+package io.epona.testing;
+
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * Prints a line when a test JVM starts, when a slow class ends, when a test fails, and each minute while a class runs. Confined
+ * to the launcher's thread.
+ */
+public final class ProgressListener implements TestExecutionListener {
+    private static final long SLOW_S = 5;
+    private static final long REMINDER_S = 60;
+
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("test-progress"));
+
+    private boolean isStarted;
+    /** The top-level class that runs, or null. */
+    private TestIdentifier running;
+
+    private ScheduledFuture<?> reminder;
+    private long startNs;
+    private int testCount;
+
+    /** Called by the service loader. */
+    public ProgressListener() {}
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan plan) {
+        if (!isStarted) {
+            isStarted = true;
+            Console.println("running tests: pid=" + ProcessHandle.current().pid());
+        }
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        if (running == null && test.getSource().orElse(null) instanceof ClassSource) {
+            long nowNs = System.nanoTime();
+            running = test;
+            startNs = nowNs;
+            testCount = 0;
+            reminder = timer.scheduleAtFixedRate(
+                    () -> Console.println(test.getDisplayName() + " still running after " + secondsSince(nowNs) + " s"),
+                    REMINDER_S,
+                    REMINDER_S,
+                    TimeUnit.SECONDS);
+        }
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        if (running == null) {
+            return;
+        }
+        testCount += test.isTest() ? 1 : 0;
+        if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+            Console.println(running.getDisplayName() + " FAILED: " + test.getLegacyReportingName());
+        }
+        if (test.equals(running)) {
+            running = null;
+            reminder.cancel(false);
+            long seconds = secondsSince(startNs);
+            if (seconds >= SLOW_S) {
+                Console.println(test.getDisplayName() + " took " + seconds + " s: tests=" + testCount);
+            }
+        }
+    }
+
+    private static long secondsSince(long timeNs) {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - timeNs);
+    }
+}

@@ -1,0 +1,5 @@
+/**
+ * Guards every test run: timeouts, failures outside the test's own thread, and progress output. JUnit finds the extensions and
+ * listeners as services, so a module only needs this artifact as a test dependency.
+ */
+package io.epona.testing;

@@ -1,0 +1,60 @@
+package io.epona.testing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestSummaryTest {
+    private static final Instant BUILD_START = Instant.parse("2026-01-01T00:00:00Z");
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void shouldNameSlowSkippedAndFailedTests() throws Exception {
+        report("journal", "A", 2, """
+                <testcase name="passes" classname="A"/>
+                <testcase name="fails" classname="A"><failure message="no"/></testcase>
+                <testcase name="throws" classname="A$Nested"><error message="no"/></testcase>""");
+        report("provider/server", "B", 30, """
+                <testcase name="disabled" classname="B"><skipped message="needs Linux"/></testcase>
+                <testcase name="assumes" classname="B"><skipped type="TestAbortedException"><![CDATA[
+                TestAbortedException: Assumption failed: needs root
+                    at B.assumes]]></skipped></testcase>""");
+
+        assertEquals(
+                List.of(
+                        "Slowest test classes:",
+                        "    30 s  B",
+                        "     2 s  A",
+                        "skipped: B.assumes: needs root",
+                        "skipped: B.disabled: needs Linux",
+                        "failed: A$Nested.throws",
+                        "failed: A.fails",
+                        "1 passed, 2 failed, 2 skipped"),
+                TestSummary.read(root, BUILD_START).lines());
+    }
+
+    @Test
+    void shouldIgnoreReportsOfEarlierBuilds() throws Exception {
+        Path report = report("journal", "A", 2, "<testcase name=\"passes\" classname=\"A\"/>");
+        Files.setLastModifiedTime(report, FileTime.from(BUILD_START.minusSeconds(1)));
+
+        assertEquals(List.of(), TestSummary.read(root, BUILD_START).lines());
+    }
+
+    private Path report(String module, String name, int seconds, String tests) throws IOException {
+        Path directory = Files.createDirectories(root.resolve(module).resolve("target/surefire-reports"));
+        Path report = Files.writeString(
+                directory.resolve("TEST-" + name + ".xml"),
+                "<testsuite name=\"" + name + "\" time=\"" + seconds + "\">" + tests + "</testsuite>");
+        return Files.setLastModifiedTime(report, FileTime.from(BUILD_START));
+    }
+}
