@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -24,9 +25,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds the dependency rule between the modules, and what must be true of every class in all of them. */
+@Tag("slow")
 class ArchitectureTest {
     private static final String BUFFER = "io.epona.buffer..";
     private static final String JOURNAL = "io.epona.journal..";
@@ -114,6 +117,18 @@ class ArchitectureTest {
                 .collect(Collectors.toCollection(TreeSet::new));
 
         assertEquals(String.join("\n", packages), String.join("\n", onMap));
+    }
+
+    @Test
+    void shouldGuardTheTestsOfEveryModule() throws IOException {
+        try (Stream<Path> directories = Files.walk(ROOT, 2)) {
+            for (Path module : directories
+                    .filter(directory -> Files.isDirectory(directory.resolve("src/test/java")))
+                    .toList()) {
+                String pom = Files.readString(module.resolve("pom.xml"));
+                assertTrue(pom.contains("<artifactId>epona-test-support</artifactId>"), "module=" + module);
+            }
+        }
     }
 
     /** Where the modules have their packages. */

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Three nodes that are one broker. The one that serves is killed, and comes back as one that follows. */
 final class BrokerCluster implements Victim {
@@ -37,13 +38,19 @@ final class BrokerCluster implements Victim {
         private static final Machine THIS = new Machine("localhost", "localhost", List.of());
     }
 
-    /** @param options further options of all nodes */
-    BrokerCluster(String mainClass, Path directory, List<String> options) throws IOException {
-        this(mainClass, directory, options, Collections.nCopies(NODES, Machine.THIS));
+    /**
+     * Three nodes on this machine.
+     *
+     * @param options further options of all nodes
+     * @param flags further options of their JVMs
+     */
+    BrokerCluster(String mainClass, Path directory, List<String> options, List<String> flags) throws IOException {
+        this(mainClass, directory, options, flags, Collections.nCopies(NODES, Machine.THIS));
     }
 
     /** @param machines one for each node */
-    BrokerCluster(String mainClass, Path directory, List<String> options, List<Machine> machines) throws IOException {
+    BrokerCluster(String mainClass, Path directory, List<String> options, List<String> flags, List<Machine> machines)
+            throws IOException {
         int port = FreePort.findRow(NODES * ClusterMember.PORTS);
         for (int node = 0; node < NODES; node++) {
             members.add(new ClusterMember(machines.get(node).host(), port + node * ClusterMember.PORTS));
@@ -59,7 +66,8 @@ final class BrokerCluster implements Victim {
                     directory.resolve("node" + node),
                     FreePort.find(),
                     all,
-                    AeronAgreement.JVM_FLAGS,
+                    Stream.concat(AeronAgreement.JVM_FLAGS.stream(), flags.stream())
+                            .toList(),
                     machines.get(node).prefix()));
         }
         uri = IntStream.range(0, NODES)

@@ -1,6 +1,7 @@
 package io.epona.server.demo;
 
 import io.epona.protocol.WaitTimeouts;
+import io.epona.server.JitOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -38,7 +39,7 @@ final class BrokerProcess implements AutoCloseable {
      * @param directory its data directory
      * @param port its port; 0: any free one
      * @param options further options of the command
-     * @param flags further ones of the JVM
+     * @param flags further options of the JVM, which override those of this one
      * @param prefix what the command line begins with
      */
     record Launch(
@@ -55,7 +56,7 @@ final class BrokerProcess implements AutoCloseable {
     /** Starts the process; {@link #awaitReady} tells whether it becomes a broker. */
     static BrokerProcess start(Launch launch) throws IOException {
         List<String> command = javaCommand();
-        command.addAll(1, launch.flags());
+        command.addAll(launch.flags());
         command.addAll(List.of(launch.mainClass(), "run", "--until-stdin-ends", "--log-level", "warn"));
         command.addAll(List.of("--data", launch.directory().toString(), "--port", Integer.toString(launch.port())));
         command.addAll(launch.options());
@@ -77,6 +78,7 @@ final class BrokerProcess implements AutoCloseable {
                 command.add(argument);
             }
         }
+        command.addAll(JitOptions.inherited());
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return command;
     }

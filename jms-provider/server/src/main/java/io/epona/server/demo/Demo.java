@@ -39,7 +39,7 @@ public final class Demo implements Closeable {
         directory = Files.createTempDirectory("epona-demo-");
         report = new DemoReport(out, ledger);
         victim = settings.isCluster()
-                ? new BrokerCluster(settings.mainClass(), directory, List.of())
+                ? new BrokerCluster(settings.mainClass(), directory, List.of(), List.of())
                 : new SingleBroker(
                         new BrokerProcess.Launch(settings.mainClass(), directory, FreePort.find(), List.of()));
     }

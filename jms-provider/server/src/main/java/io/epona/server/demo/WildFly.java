@@ -1,5 +1,6 @@
 package io.epona.server.demo;
 
+import io.epona.server.JitOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,11 @@ final class WildFly implements JakartaServer {
                 Stream.concat(Stream.of(home.resolve("bin").resolve(script).toString()), Stream.of(arguments))
                         .toList());
         builder.environment().put("JAVA_HOME", JakartaServer.javaHome());
-        builder.environment().put("JAVA_OPTS", options + " -Djboss.server.base.dir=" + directory);
+        builder.environment()
+                .put(
+                        "JAVA_OPTS",
+                        options + " -Djboss.server.base.dir=" + directory + " "
+                                + String.join(" ", JitOptions.inherited()));
         return builder;
     }
 

@@ -5,6 +5,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.protocol.tls.TlsFiles;
+import io.epona.testing.Ports;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class Certificates {
 
     /** A broker in memory whose port speaks TLS. */
     BrokerBuilder builder(ClientCertificates clients) {
-        return EponaBroker.builder().inMemory().port(0).tls(tls(broker, clients));
+        return EponaBroker.builder().inMemory().port(Ports.next()).tls(tls(broker, clients));
     }
 
     ServerTls tls(Path certificate, ClientCertificates clients) {

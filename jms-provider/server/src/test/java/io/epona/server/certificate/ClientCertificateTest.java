@@ -18,10 +18,12 @@ import jakarta.jms.JMSRuntimeException;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates of clients, alone and as users. */
+@Tag("slow")
 class ClientCertificateTest {
     private static final String PASSWORD = "correct horse";
 

@@ -23,10 +23,12 @@ import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and keys in the forms in which people have them, and what is wrong with others. */
+@Tag("slow")
 class TlsFilesTest {
     private static final String KEY = "-----BEGIN PRIVATE KEY-----";
     private static final char[] PASSWORD = Keytool.PASSWORD.toCharArray();

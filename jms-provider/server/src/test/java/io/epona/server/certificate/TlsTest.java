@@ -26,10 +26,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that speak TLS with clients that do, and with others. */
+@Tag("slow")
 class TlsTest {
     private static final long TIMEOUT_MS = 10_000;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -33,13 +34,12 @@ class AcknowledgeKillSystemTest {
     @TempDir
     private Path directory;
 
-    private int port;
+    private final int port = Ports.next();
     private String uri;
 
     private CliProcess start() throws Exception {
         CliProcess broker = CliProcess.start("run", "--data", directory.toString(), "--port", Integer.toString(port));
         uri = broker.awaitReady();
-        port = Integer.parseInt(uri.substring(uri.lastIndexOf(':') + 1));
         return broker;
     }
 

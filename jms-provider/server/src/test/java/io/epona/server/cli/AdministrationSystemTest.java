@@ -41,15 +41,14 @@ class AdministrationSystemTest {
         return all.toArray(new String[0]);
     }
 
-    /** In this process, which is quicker; not for commands that close standard output. */
     private int execute(String... arguments) {
-        return EponaCli.execute(withUrl(arguments));
+        return CliRun.exitCodeOf(withUrl(arguments));
     }
 
     private List<String> output(String... arguments) throws IOException, InterruptedException {
-        CliProcess process = CliProcess.run("", withUrl(arguments));
-        assertEquals(ExitCode.OK, process.exitCode(), process.err()::toString);
-        return process.out();
+        CliRun command = CliRun.run("", withUrl(arguments));
+        assertEquals(ExitCode.OK, command.exitCode(), command.err()::toString);
+        return command.out();
     }
 
     @Test
@@ -72,8 +71,7 @@ class AdministrationSystemTest {
                 output("destinations", "stats", "topic://news"));
         assertEquals(
                 ExitCode.FAILED,
-                CliProcess.run("", withUrl("destinations", "stats", "queue://news"))
-                        .exitCode());
+                CliRun.run("", withUrl("destinations", "stats", "queue://news")).exitCode());
         assertEquals(ExitCode.USAGE, execute("destinations", "stats", "news"));
     }
 

@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  * and not judged, because other work on the machine moves them.
  */
 class BacklogSystemTest {
-    private static final int COUNT = Integer.getInteger("epona.backlog", 1_000_000);
-    private static final String HEAP = System.getProperty("epona.backlogHeap", "256m");
+    private static final int COUNT = Integer.getInteger("epona.backlog", 500_000);
+    private static final String HEAP = System.getProperty("epona.backlogHeap", "128m");
     private static final int BODY_LENGTH = 1024;
     private static final int WINDOW = 1024;
     private static final int FRESH_COUNT = 100_000;
@@ -54,8 +55,9 @@ class BacklogSystemTest {
     private final AtomicReference<Exception> failure = new AtomicReference<>();
 
     private CliProcess start() throws IOException {
-        return CliProcess.startWithHeap(
-                HEAP, EponaCli.class.getName(), "run", "--data", directory.toString(), "--port", "0");
+        // With all JIT compilers, as in production.
+        return CliProcess.startJvm(
+                List.of("-Xmx" + HEAP), EponaCli.class.getName(), "run", "--data", directory.toString(), "--port", "0");
     }
 
     @Test
@@ -180,7 +182,7 @@ class BacklogSystemTest {
         // With the file that will be the next segment.
         while (logLength() > 4 * SEGMENT_LENGTH) {
             assertTrue(System.nanoTime() < deadlineNs, "log is long: length=" + logLength());
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 

@@ -15,6 +15,7 @@ import io.epona.jms.check.CheckedTransaction;
 import io.epona.jms.check.CheckedTransactions;
 import io.epona.jms.check.IdTable;
 import io.epona.jms.check.TransactionChecker.Outcome;
+import io.epona.testing.Ports;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -42,7 +43,7 @@ class CheckedTransactionSystemTest {
     Path directory;
 
     private EponaBroker broker;
-    private int port;
+    private final int port = Ports.next();
 
     @BeforeEach
     void start() throws Exception {
@@ -50,7 +51,6 @@ class CheckedTransactionSystemTest {
                 .dataDirectory(directory.resolve("data"))
                 .port(port)
                 .start();
-        port = broker.port();
     }
 
     @AfterEach
@@ -90,7 +90,7 @@ class CheckedTransactionSystemTest {
             RECEIVED.create(database);
         }
         for (int step = 1; step <= 4; step++) {
-            try (CliProcess sample = CliProcess.startShort(
+            try (CliProcess sample = CliProcess.startClass(
                     CheckedOrderSample.class.getName(), broker.uri(), url, "order " + step, String.valueOf(step))) {
                 assertEquals(step, sample.exitCode(), () -> sample.err().toString());
             }

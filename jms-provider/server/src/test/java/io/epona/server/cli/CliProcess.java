@@ -3,6 +3,8 @@ package io.epona.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.server.jvm.QuickJvm;
+import io.epona.testing.LogWatch;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,15 +20,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A command in a process of its own, on the JVM and class path of the tests and without a JVM flag. */
+/** A command in a process of its own, on the JVM and class path of the tests. See also {@link CliRun}. */
 public final class CliProcess implements AutoCloseable {
     private static final Pattern READY = Pattern.compile("Epona \\S+ ready in \\d+ ms at (\\S+), .*");
     private static final long LIMIT_MS = 60_000;
 
-    private static final int CTRL_C = 1 << 1;
+    private static final long SIGHUP_AND_SIGINT = 0b11;
 
-    /** So does all that a script runs in the background, tests included, and what they start. */
-    private static final boolean IGNORES_CTRL_C = ignoresCtrlC();
+    /** Children inherit ignored signals: SIGHUP under {@code nohup}, SIGINT in a shell's background jobs. */
+    private static final boolean IGNORES_SIGNALS = ignoresSignals();
 
     private final Process process;
     private final Lines out;
@@ -38,18 +40,13 @@ public final class CliProcess implements AutoCloseable {
         err = new Lines(process.getErrorStream());
     }
 
-    private static boolean ignoresCtrlC() {
+    private static boolean ignoresSignals() {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
             return lines.filter(line -> line.startsWith("SigIgn:"))
-                    .anyMatch(line -> (Long.parseUnsignedLong(line.split("\\s+")[1], 16) & CTRL_C) != 0);
+                    .anyMatch(line -> (Long.parseUnsignedLong(line.split("\\s+")[1], 16) & SIGHUP_AND_SIGINT) != 0);
         } catch (IOException e) {
             return false;
         }
-    }
-
-    /** Runs a command in this process; returns its exit code. */
-    public static int runHere(String... arguments) {
-        return EponaCli.execute(arguments);
     }
 
     public static CliProcess start(String... arguments) throws IOException {
@@ -61,24 +58,20 @@ public final class CliProcess implements AutoCloseable {
     }
 
     public static CliProcess startWithHeap(String heap, String mainClass, String... arguments) throws IOException {
-        return startJvm(List.of("-Xmx" + heap), mainClass, arguments);
+        List<String> options = new ArrayList<>(QuickJvm.options());
+        options.add("-Xmx" + heap);
+        return startJvm(options, mainClass, arguments);
     }
 
-    /** One that does little and lives for a short while. */
-    public static CliProcess startShort(String mainClass, String... arguments) throws IOException {
-        return startJvm(
-                List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"),
-                mainClass,
-                arguments);
-    }
-
-    /** @param options for the JVM, in front of the usual ones */
+    /** With these options alone, not those of {@link QuickJvm}. */
     public static CliProcess startJvm(List<String> options, String mainClass, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(IGNORES_CTRL_C ? List.of("env", "--default-signal=INT") : List.of());
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        List<String> command =
+                new ArrayList<>(IGNORES_SIGNALS ? List.of("env", "--default-signal=HUP,INT") : List.of());
+        command.add(QuickJvm.JAVA);
         command.add("-ea");
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
+        command.add(mainClass);
         command.addAll(List.of(arguments));
         return new CliProcess(new ProcessBuilder(command).start());
     }
@@ -226,6 +219,7 @@ public final class CliProcess implements AutoCloseable {
         private void read(InputStream input) {
             try (BufferedReader text = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
                 for (String line = text.readLine(); line != null; line = text.readLine()) {
+                    LogWatch.check(line);
                     add(line);
                 }
             } catch (IOException e) {

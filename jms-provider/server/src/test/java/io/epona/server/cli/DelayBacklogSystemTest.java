@@ -35,7 +35,7 @@ class DelayBacklogSystemTest {
     private static final int WINDOW = 1024;
     private static final long TIMEOUT_MS = 60_000;
     /** All are sent, and the broker is back, before the first is due. */
-    private static final long BASE_DELAY_MS = 8_000 + COUNT / 10;
+    private static final long BASE_DELAY_MS = 5_000 + COUNT / 20;
 
     private static final int SPREAD_MS = 3_000;
 
@@ -165,14 +165,14 @@ class DelayBacklogSystemTest {
         try (CliProcess broker = start("0")) {
             String uri = broker.awaitReady();
             long startMs = Clock.systemUTC().millis();
-            CliProcess send = CliProcess.run("later", "send", "queue://q", "--url", uri, "--delay-ms", "3000");
+            CliRun send = CliRun.run("later", "send", "queue://q", "--url", uri, "--delay-ms", "3000");
             assertEquals(ExitCode.OK, send.exitCode(), send.err()::toString);
-            CliProcess receive = CliProcess.run(
+            CliRun receive = CliRun.run(
                     "", "receive", "queue://q", "--url", uri, "--count", "1", "--timeout", Long.toString(TIMEOUT_MS));
             assertEquals(ExitCode.OK, receive.exitCode(), receive.err()::toString);
             long waitedMs = Clock.systemUTC().millis() - startMs;
             assertTrue(waitedMs >= 3_000, "waitedMs=" + waitedMs);
-            CliProcess refused = CliProcess.run("", "send", "queue://q", "--url", uri, "--delay-ms", "-1");
+            CliRun refused = CliRun.run("", "send", "queue://q", "--url", uri, "--delay-ms", "-1");
             assertEquals(ExitCode.USAGE, refused.exitCode());
         }
     }

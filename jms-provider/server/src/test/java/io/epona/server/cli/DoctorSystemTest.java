@@ -32,7 +32,7 @@ class DoctorSystemTest {
         return state;
     }
 
-    private static String line(CliProcess doctor, String start) {
+    private static String line(CliRun doctor, String start) {
         return doctor.out().stream()
                 .filter(line -> line.startsWith(start))
                 .findFirst()
@@ -44,9 +44,9 @@ class DoctorSystemTest {
         Path data = directory.resolve("data");
         try (CliProcess broker = CliProcess.start("run", "--data", data.toString(), "--port", "0")) {
             String uri = broker.awaitReady();
-            CliProcess.run("one\ntwo\n", "send", "queue://orders", "--url", uri);
+            CliRun.run("one\ntwo\n", "send", "queue://orders", "--url", uri);
 
-            CliProcess beside = CliProcess.run("", "doctor", "--data", data.toString());
+            CliRun beside = CliRun.run("", "doctor", "--data", data.toString());
 
             assertTrue(line(beside, "brokerPid ").endsWith(" " + broker.pid()), beside.out()::toString);
             assertTrue(line(beside, "journalMessages ").endsWith(" 2"), beside.out()::toString);
@@ -55,7 +55,7 @@ class DoctorSystemTest {
         }
         Map<Path, String> before = state(data);
 
-        CliProcess afterwards = CliProcess.run("", "doctor", "--data", data.toString(), "--json");
+        CliRun afterwards = CliRun.run("", "doctor", "--data", data.toString(), "--json");
 
         JsonCheck.assertObjects(1, afterwards.out());
         assertFalse(afterwards.out().get(0).contains("brokerPid"), afterwards.out()::toString);
@@ -78,7 +78,7 @@ class DoctorSystemTest {
                             "users=" + directory.resolve("nobody.txt"),
                             "tls.certificate=" + certificate));
 
-            CliProcess doctor = CliProcess.run("", "doctor", "--config", settings.toString());
+            CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
 
             assertEquals(ExitCode.INCOMPLETE, doctor.exitCode());
             assertTrue(line(doctor, "! port ").contains("port=" + other.getLocalPort()));
@@ -87,7 +87,7 @@ class DoctorSystemTest {
             assertTrue(line(doctor, "! journal ").contains("epona journal verify"));
         }
         Files.writeString(settings, "prot=1\n");
-        CliProcess misspelt = CliProcess.run("", "doctor", "--config", settings.toString());
+        CliRun misspelt = CliRun.run("", "doctor", "--config", settings.toString());
         assertEquals(ExitCode.INCOMPLETE, misspelt.exitCode());
         assertTrue(line(misspelt, "! settings ").contains("nearest=port"), misspelt.out()::toString);
     }

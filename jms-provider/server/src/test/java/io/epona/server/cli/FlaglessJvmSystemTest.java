@@ -22,7 +22,7 @@ class FlaglessJvmSystemTest {
 
     @Test
     void shouldRunBrokerAndClientWithoutAFlagOrAWarning() throws IOException, InterruptedException {
-        try (CliProcess process = CliProcess.startClass(Program.class.getName(), directory.toString())) {
+        try (CliProcess process = CliProcess.startJvm(List.of(), Program.class.getName(), directory.toString())) {
             assertEquals(0, process.exitCode(), process.err()::toString);
             assertEquals(List.of(), process.err());
             assertEquals(List.of("received over vm", "received over epona"), process.out());

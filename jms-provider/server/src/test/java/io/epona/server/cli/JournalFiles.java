@@ -166,7 +166,7 @@ public final class JournalFiles {
 
     /** Where the first record of a type is in its file. */
     public int offsetOfRecord(String type) throws Exception {
-        CliProcess dump = CliProcess.run("", "journal", "dump", directory.toString(), "--json", "--type", type);
+        CliRun dump = CliRun.run("", "journal", "dump", directory.toString(), "--json", "--type", type);
         Matcher matcher = OFFSET.matcher(dump.out().get(0));
         assertTrue(matcher.find());
         return Integer.parseInt(matcher.group(1));

@@ -94,18 +94,18 @@ class JournalLargeTransactionTest {
         return IntStream.range(from, to).mapToObj(i -> queue + " " + i + ".").toList();
     }
 
-    private CliProcess journal(String command, Path data, String... options) throws Exception {
+    private CliRun journal(String command, Path data, String... options) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("journal", command, data.toString()));
         arguments.addAll(List.of(options));
-        return CliProcess.run("", arguments.toArray(String[]::new));
+        return CliRun.run("", arguments.toArray(String[]::new));
     }
 
-    private static String text(CliProcess process) {
-        return String.join("\n", process.out()) + "\n" + String.join("\n", process.err());
+    private static String text(CliRun result) {
+        return String.join("\n", result.out()) + "\n" + String.join("\n", result.err());
     }
 
-    private static void assertSays(CliProcess process, String part) {
-        assertTrue(text(process).contains(part), () -> part + " is not in:\n" + text(process));
+    private static void assertSays(CliRun result, String part) {
+        assertTrue(text(result).contains(part), () -> part + " is not in:\n" + text(result));
     }
 
     private static List<String> receive(Path data, String queue, int count) throws Exception {
@@ -127,10 +127,10 @@ class JournalLargeTransactionTest {
 
     @Test
     void shouldCountAndPrintWhatWasCommitted() throws Exception {
-        CliProcess verify = journal("verify", original());
-        CliProcess stats = journal("stats", original(), "--json");
-        CliProcess dump = journal("dump", original(), "--type", "PendingAdded,PendingCommitted,BranchPending");
-        CliProcess export = journal("export", original());
+        CliRun verify = journal("verify", original());
+        CliRun stats = journal("stats", original(), "--json");
+        CliRun dump = journal("dump", original(), "--type", "PendingAdded,PendingCommitted,BranchPending");
+        CliRun export = journal("export", original());
 
         assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify));
         assertSays(stats, "\"liveMessages\":" + COUNT + ",");
@@ -152,10 +152,10 @@ class JournalLargeTransactionTest {
     @Test
     void shouldBringWhatWasCommittedToAnotherJournal() throws Exception {
         Path other = directory.resolve("other");
-        CliProcess export = journal("export", original());
+        CliRun export = journal("export", original());
         Path lines = Files.write(directory.resolve("messages.jsonl"), export.out());
-        CliProcess imported = journal("import", other, "--file", lines.toString());
-        CliProcess beside = journal("import", original(), "--file", lines.toString());
+        CliRun imported = journal("import", other, "--file", lines.toString());
+        CliRun beside = journal("import", original(), "--file", lines.toString());
 
         assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
         assertEquals(texts("committed", 1, COUNT), receive(other, "committed", COUNT - 1));
@@ -176,8 +176,8 @@ class JournalLargeTransactionTest {
         Files.deleteIfExists(original().resolve("journal/checkpoint.epc"));
         Path repaired = directory.resolve("repaired");
 
-        CliProcess verify = journal("verify", original());
-        CliProcess repair = journal("repair", original(), "--to", repaired.toString());
+        CliRun verify = journal("verify", original());
+        CliRun repair = journal("repair", original(), "--to", repaired.toString());
 
         assertEquals(ExitCode.FAILED, verify.exitCode(), () -> text(verify));
         assertSays(verify, "PendingAdded");

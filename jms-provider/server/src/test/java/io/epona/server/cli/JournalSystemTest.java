@@ -40,13 +40,13 @@ class JournalSystemTest {
         }
     }
 
-    private CliProcess journal(String command, String... options) throws IOException, InterruptedException {
+    private CliRun journal(String command, String... options) throws IOException, InterruptedException {
         String[] arguments = new String[options.length + 3];
         arguments[0] = "journal";
         arguments[1] = command;
         arguments[2] = directory.toString();
         System.arraycopy(options, 0, arguments, 3, options.length);
-        return CliProcess.run("", arguments);
+        return CliRun.run("", arguments);
     }
 
     private Path segment() {
@@ -69,9 +69,9 @@ class JournalSystemTest {
         return String.join("\n", lines);
     }
 
-    private static void assertContains(CliProcess process, String part) {
-        String out = JournalFiles.withoutNumbers(text(process.out()));
-        assertTrue(out.contains(part), () -> text(process.out()) + text(process.err()));
+    private static void assertContains(CliRun result, String part) {
+        String out = JournalFiles.withoutNumbers(text(result.out()));
+        assertTrue(out.contains(part), () -> text(result.out()) + text(result.err()));
     }
 
     @Test
@@ -82,12 +82,12 @@ class JournalSystemTest {
             context.createProducer().send(context.createQueue("large"), large);
         }
         Path checkpoint = directory.resolve("journal").resolve("checkpoint.epc");
-        CliProcess sound = journal("verify");
+        CliRun sound = journal("verify");
         JournalFiles.flip(checkpoint, (int) Files.size(checkpoint) / 2);
 
-        CliProcess damaged = journal("verify");
-        CliProcess json = journal("verify", "--json");
-        CliProcess stats = journal("stats");
+        CliRun damaged = journal("verify");
+        CliRun json = journal("verify", "--json");
+        CliRun stats = journal("stats");
 
         assertEquals(ExitCode.OK, sound.exitCode(), () -> text(sound.out()));
         assertContains(sound, ": a start reads the log from there on");
@@ -110,7 +110,7 @@ class JournalSystemTest {
         byte[] before = Files.readAllBytes(segment());
         List<Path> files = list();
 
-        CliProcess verify = journal("verify");
+        CliRun verify = journal("verify");
 
         assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertEquals(1, verify.out().size());
@@ -131,14 +131,14 @@ class JournalSystemTest {
         writeJournal();
         overwrite(offsetOf("second order"), "S");
 
-        CliProcess verify = journal("verify");
+        CliRun verify = journal("verify");
 
         assertEquals(ExitCode.FAILED, verify.exitCode());
         assertTrue(DAMAGE.matcher(verify.out().get(0)).matches(), verify.out()::toString);
         assertContains(verify, "\n  messages added near it: lastBefore=N firstBehind=N\n");
         assertContains(verify, "type=MessageAdded messages=N queues=orders");
         assertContains(verify, "DAMAGED: places=1 ");
-        CliProcess json = journal("verify", "--json");
+        CliRun json = journal("verify", "--json");
         assertEquals(ExitCode.FAILED, json.exitCode());
         JsonCheck.assertObjects(1, json.out());
         assertContains(json, "\"messages\":[N],\"queues\":[\"orders\"]");
@@ -149,7 +149,7 @@ class JournalSystemTest {
         writeJournal();
         overwrite(offsetOf("second bill"), "S");
 
-        CliProcess verify = journal("verify");
+        CliRun verify = journal("verify");
 
         assertEquals(ExitCode.FAILED, verify.exitCode());
         assertContains(verify, "isIntact=true type=MessageAdded messages=N queues=bills");
@@ -172,7 +172,7 @@ class JournalSystemTest {
         }
         JournalFiles.flip(segment(), last - 1);
 
-        CliProcess verify = journal("verify");
+        CliRun verify = journal("verify");
 
         assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertContains(verify, "torn tail, which is no damage");
@@ -193,8 +193,8 @@ class JournalSystemTest {
             });
             sender.start();
 
-            CliProcess verify = journal("verify");
-            CliProcess stats = journal("stats", "--json");
+            CliRun verify = journal("verify");
+            CliRun stats = journal("stats", "--json");
 
             isRead.set(true);
             sender.join(TIMEOUT_MS);
@@ -209,8 +209,8 @@ class JournalSystemTest {
     void shouldCountWhatIsInTheQueues() throws Exception {
         writeJournal();
 
-        CliProcess stats = journal("stats");
-        CliProcess json = journal("stats", "--json");
+        CliRun stats = journal("stats");
+        CliRun json = journal("stats", "--json");
 
         assertEquals(ExitCode.OK, stats.exitCode());
         assertTrue(stats.out().stream().anyMatch(l -> l.matches("\\s+3\\s+1\\s+2\\s+orders")), stats.out()::toString);
@@ -224,8 +224,8 @@ class JournalSystemTest {
     void shouldDumpWhatIsAskedForAndBodiesOnlyThen() throws Exception {
         writeJournal();
 
-        CliProcess dump = journal("dump", "--type", "MessageAdded");
-        CliProcess bodies = journal("dump", "--json", "--bodies", "--type", "MessageAdded,MessagesRemoved,Batch");
+        CliRun dump = journal("dump", "--type", "MessageAdded");
+        CliRun bodies = journal("dump", "--json", "--bodies", "--type", "MessageAdded,MessagesRemoved,Batch");
 
         assertEquals(ExitCode.OK, dump.exitCode());
         assertEquals(5, dump.out().size());
@@ -235,15 +235,15 @@ class JournalSystemTest {
         assertContains(bodies, "\"body\":\"first order\"");
         assertContains(bodies, "\"type\":\"Batch\",\"syncedPosition\":");
         String position = dump.out().get(2).split(" ")[0];
-        CliProcess range = journal("dump", "--type", "MessageAdded", "--to", position);
+        CliRun range = journal("dump", "--type", "MessageAdded", "--to", position);
         assertEquals(dump.out().subList(0, 2), range.out());
     }
 
     @Test
     void shouldSayWhatIsWrongWithTheCommandLine() throws Exception {
-        CliProcess type = journal("dump", "--type", "MesageAdded");
-        CliProcess none = journal("stats");
-        CliProcess help = CliProcess.run("", "journal", "--help");
+        CliRun type = journal("dump", "--type", "MesageAdded");
+        CliRun none = journal("stats");
+        CliRun help = CliRun.run("", "journal", "--help");
 
         assertEquals(ExitCode.USAGE, type.exitCode());
         assertTrue(text(type.err()).contains("did you mean MessageAdded?"), type.err()::toString);

@@ -37,26 +37,26 @@ class JournalTransferSystemTest {
         other = new JournalFiles(directory.resolve("other"));
     }
 
-    private static CliProcess export(JournalFiles from, String... options) throws Exception {
+    private static CliRun export(JournalFiles from, String... options) throws Exception {
         List<String> arguments =
                 new ArrayList<>(List.of("journal", "export", from.directory().toString()));
         arguments.addAll(List.of(options));
-        return CliProcess.run("", arguments.toArray(String[]::new));
+        return CliRun.run("", arguments.toArray(String[]::new));
     }
 
-    private CliProcess importLines(List<String> lines, String... options) throws Exception {
+    private CliRun importLines(List<String> lines, String... options) throws Exception {
         List<String> arguments =
                 new ArrayList<>(List.of("journal", "import", other.directory().toString()));
         arguments.addAll(List.of(options));
-        return CliProcess.run(String.join("\n", lines), arguments.toArray(String[]::new));
+        return CliRun.run(String.join("\n", lines), arguments.toArray(String[]::new));
     }
 
-    private static String text(CliProcess process) {
-        return String.join("\n", process.out()) + "\n" + String.join("\n", process.err());
+    private static String text(CliRun result) {
+        return String.join("\n", result.out()) + "\n" + String.join("\n", result.err());
     }
 
-    private static void assertSays(CliProcess process, String part) {
-        assertTrue(text(process).contains(part), () -> part + " is not in:\n" + text(process));
+    private static void assertSays(CliRun result, String part) {
+        assertTrue(text(result).contains(part), () -> part + " is not in:\n" + text(result));
     }
 
     private static List<String> withoutNumbers(List<String> lines) {
@@ -73,10 +73,10 @@ class JournalTransferSystemTest {
         List<String> before = original.listing();
         other.fill();
 
-        CliProcess export = export(original);
+        CliRun export = export(original);
         Path file = Files.write(directory.resolve("messages.jsonl"), export.out());
-        CliProcess imported = importLines(List.of(), "--file", file.toString(), "--json");
-        CliProcess again = export(other, "--queue", "all", "--topic", "prices");
+        CliRun imported = importLines(List.of(), "--file", file.toString(), "--json");
+        CliRun again = export(other, "--queue", "all", "--topic", "prices");
 
         assertEquals(ExitCode.OK, export.exitCode(), () -> text(export));
         assertEquals(before, original.listing());
@@ -96,12 +96,11 @@ class JournalTransferSystemTest {
         try (EponaBroker broker = original.startBroker()) {
             AllMessages.send(broker.uri());
         }
-        CliProcess export = export(original);
+        CliRun export = export(original);
         try (EponaBroker broker = other.startBroker()) {
             AllMessages.subscribe(broker.uri());
 
-            CliProcess imported =
-                    CliProcess.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
+            CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
 
             assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
             assertSays(imported, "ok=true imported=" + AllMessages.EXPORTED_COUNT + " leftOut=0 ");
@@ -118,9 +117,9 @@ class JournalTransferSystemTest {
                 + "\"priority\":4,\"persistent\":true,\"bodyKind\":\"empty\"}";
         String unsubscribed = subscribed.replaceFirst("\\[.*]", "[]");
 
-        CliProcess imported = importLines(List.of(
+        CliRun imported = importLines(List.of(
                 HEADER, delivered.replace("\"number\"", "\"future\":[1],\"number\""), subscribed, unsubscribed));
-        CliProcess export = export(other);
+        CliRun export = export(other);
 
         assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
         assertSays(imported, "ok=true imported=2 leftOut=1 unknownFields=future ");
@@ -137,8 +136,8 @@ class JournalTransferSystemTest {
                 + "\"jmsDestination\":\"topic://prices.gold\",\"priority\":4,\"persistent\":true,"
                 + "\"bodyKind\":\"text\",\"body\":\"7\"}";
 
-        CliProcess imported = importLines(List.of(HEADER, toPattern));
-        CliProcess export = export(other);
+        CliRun imported = importLines(List.of(HEADER, toPattern));
+        CliRun export = export(other);
 
         assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
         assertEquals(withoutNumbers(List.of(HEADER, toPattern)), withoutNumbers(export.out()));
@@ -154,7 +153,7 @@ class JournalTransferSystemTest {
         try (EponaBroker broker = other.startBroker()) {
             JournalFiles.fill(broker);
 
-            CliProcess imported = importLines(List.of(HEADER, FIRST));
+            CliRun imported = importLines(List.of(HEADER, FIRST));
 
             assertEquals(ExitCode.FAILED, imported.exitCode());
             assertSays(imported, "epona: journal is in use: directory is held by a process: directory=");
@@ -170,10 +169,10 @@ class JournalTransferSystemTest {
         List<String> wrongValue =
                 List.of(HEADER, FIRST, FIRST.replace("{", "{\"properties\":{\"count\":{\"short\":40000}},"), last);
 
-        CliProcess first = importLines(notJson, "--json");
-        CliProcess second = importLines(wrongValue);
-        CliProcess rest = importLines(wrongValue, "--from-line", "4");
-        CliProcess noHeader = importLines(List.of(FIRST));
+        CliRun first = importLines(notJson, "--json");
+        CliRun second = importLines(wrongValue);
+        CliRun rest = importLines(wrongValue, "--from-line", "4");
+        CliRun noHeader = importLines(List.of(FIRST));
 
         assertEquals(ExitCode.FAILED, first.exitCode());
         assertSays(first, "{\"ok\":false,\"imported\":1,\"leftOut\":0,\"unknownFields\":[],\"line\":4,");
@@ -203,7 +202,7 @@ class JournalTransferSystemTest {
             });
             sender.start();
 
-            CliProcess export = export(original);
+            CliRun export = export(original);
 
             isExported.set(true);
             sender.join(TIMEOUT_MS);
@@ -218,7 +217,7 @@ class JournalTransferSystemTest {
     void shouldSayWhenAQueueThatIsAskedForIsNotThere() throws Exception {
         original.fill();
 
-        CliProcess wrong = export(original, "--queue", "order");
+        CliRun wrong = export(original, "--queue", "order");
 
         assertEquals(ExitCode.FAILED, wrong.exitCode());
         assertSays(wrong, "destination=queue://order; did you mean queue://orders?");
@@ -231,11 +230,11 @@ class JournalTransferSystemTest {
         List<String> before = original.listing();
         String copy = directory.resolve("copy").toString();
 
-        CliProcess export = export(original);
+        CliRun export = export(original);
         for (String command : List.of("verify", "stats", "dump")) {
-            CliProcess.run("", "journal", command, original.directory().toString());
+            CliRun.run("", "journal", command, original.directory().toString());
         }
-        CliProcess.run("", "journal", "repair", original.directory().toString(), "--to", copy);
+        CliRun.run("", "journal", "repair", original.directory().toString(), "--to", copy);
 
         assertEquals(before, original.listing());
         assertEquals(ExitCode.FAILED, export.exitCode());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.testing.Ports;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -25,9 +26,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -53,8 +54,8 @@ class LargeTransactionKillSystemTest {
     private final AtomicInteger committed = new AtomicInteger();
     private final AtomicInteger rolledBack = new AtomicInteger();
     private final List<Integer> confirmed = new ArrayList<>();
+    private final int port = Ports.next();
     private String uri;
-    private int port;
 
     private CliProcess start() throws Exception {
         CliProcess broker = CliProcess.startWithHeap(
@@ -66,12 +67,10 @@ class LargeTransactionKillSystemTest {
                 "--port",
                 Integer.toString(port));
         uri = broker.awaitReady();
-        port = Integer.parseInt(uri.substring(uri.lastIndexOf(':') + 1));
         return broker;
     }
 
     @Test
-    @Timeout(value = 30 + 60 * 60, unit = TimeUnit.SECONDS)
     void shouldKeepWhatWasConfirmedAndNothingElse() throws Exception {
         ExecutorService workers = Executors.newFixedThreadPool(2);
         CliProcess broker = start();
@@ -112,13 +111,9 @@ class LargeTransactionKillSystemTest {
                     each.get();
                 }
             }
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        long pauseNs = TimeUnit.MILLISECONDS.toNanos(random.nextInt(600));
-        long killNs = System.nanoTime() + pauseNs;
-        while (System.nanoTime() < killNs) {
-            Thread.onSpinWait();
-        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(600)));
     }
 
     private Connection connect() throws JMSException {

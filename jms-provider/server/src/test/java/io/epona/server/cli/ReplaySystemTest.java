@@ -52,27 +52,27 @@ class ReplaySystemTest {
         broker.close();
     }
 
-    private CliProcess execute(String... arguments) throws Exception {
+    private CliRun execute(String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", broker.uri()));
-        return CliProcess.run("", all.toArray(new String[0]));
+        return CliRun.run("", all.toArray(new String[0]));
     }
 
-    private CliProcess run(String... arguments) throws Exception {
-        CliProcess process = execute(arguments);
-        assertEquals(ExitCode.OK, process.exitCode(), process.err()::toString);
-        return process;
+    private CliRun run(String... arguments) throws Exception {
+        CliRun command = execute(arguments);
+        assertEquals(ExitCode.OK, command.exitCode(), command.err()::toString);
+        return command;
     }
 
     private void fails(int exitCode, String reason, String... arguments) throws Exception {
-        CliProcess process = execute(arguments);
-        assertEquals(exitCode, process.exitCode());
-        assertTrue(process.err().toString().contains(reason), process.err()::toString);
+        CliRun command = execute(arguments);
+        assertEquals(exitCode, command.exitCode());
+        assertTrue(command.err().toString().contains(reason), command.err()::toString);
     }
 
     @Test
     void shouldBringMessagesBackAndSayHowToGoOn() throws Exception {
-        CliProcess first = run("messages", "replay", "queue://orders", "--from", "-2h", "--selector", "index > 1");
+        CliRun first = run("messages", "replay", "queue://orders", "--from", "-2h", "--selector", "index > 1");
 
         assertEquals(List.of("replayed=3"), first.out());
         Matcher hint = Pattern.compile("--resume (\\d+)").matcher(first.err().toString());
@@ -108,7 +108,7 @@ class ReplaySystemTest {
     void shouldGoOnWhereTheSameCommandWasKilled() throws Exception {
         killReplay();
 
-        CliProcess second = run(TO_AUDIT.split(" "));
+        CliRun second = run(TO_AUDIT.split(" "));
 
         assertEquals(List.of("replayed=0"), second.out());
         assertTrue(second.err().toString().contains("going on where the same command ended"), second.err()::toString);

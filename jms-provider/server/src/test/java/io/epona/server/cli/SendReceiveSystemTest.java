@@ -49,11 +49,11 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldKeepWhatWasConfirmedThroughAStop() throws IOException, InterruptedException {
-        CliProcess.run(String.join("\n", LINES), "send", QUEUE, "--url", url, "--transacted-batch", "3");
+        CliRun.run(String.join("\n", LINES), "send", QUEUE, "--url", url, "--transacted-batch", "3");
         broker.terminate();
         startBroker();
 
-        CliProcess receive = CliProcess.run("", "receive", QUEUE, "--url", url, "--count", "4");
+        CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "4");
 
         assertEquals(LINES, receive.out());
         assertEquals(ExitCode.OK, receive.exitCode());
@@ -61,10 +61,10 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldReceiveAsManyAsAskedForAndLeaveTheRest() throws IOException, InterruptedException {
-        CliProcess.run("", "send", QUEUE, "--url", url, "--count", "250", "--size", "5");
+        CliRun.run("", "send", QUEUE, "--url", url, "--count", "250", "--size", "5");
 
-        CliProcess first = CliProcess.run("", "receive", QUEUE, "--url", url, "--count", "120");
-        CliProcess rest = CliProcess.run("", "receive", QUEUE, "--url", url, "--count", "130");
+        CliRun first = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "120");
+        CliRun rest = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "130");
 
         assertEquals(
                 IntStream.rangeClosed(1, 120)
@@ -80,7 +80,7 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldFailIfFewerComeThanAskedFor() throws IOException, InterruptedException {
-        CliProcess receive = CliProcess.run("", "receive", QUEUE, "--url", url, "--count", "1", "--timeout", "100");
+        CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "1", "--timeout", "100");
 
         assertEquals(ExitCode.FAILED, receive.exitCode());
     }
@@ -88,7 +88,7 @@ class SendReceiveSystemTest {
     @Test
     void shouldKeepATopicsMessagesForADurableSubscription() throws IOException, InterruptedException {
         receiveDurably("--timeout", "100");
-        CliProcess.run("extra\npaper\n", "send", "topic://news", "--url", url);
+        CliRun.run("extra\npaper\n", "send", "topic://news", "--url", url);
 
         assertEquals(List.of("extra", "paper"), receiveDurably("--count", "2").out());
     }
@@ -111,12 +111,11 @@ class SendReceiveSystemTest {
     void shouldSendTheLinesOfAFile() throws IOException, InterruptedException {
         Path file = Files.write(directory.resolve("orders.txt"), LINES);
 
-        CliProcess.run("", "send", QUEUE, "--url", url, "--file", file.toString());
+        CliRun.run("", "send", QUEUE, "--url", url, "--file", file.toString());
 
         assertEquals(
                 LINES,
-                CliProcess.run("", "receive", QUEUE, "--url", url, "--count", "4")
-                        .out());
+                CliRun.run("", "receive", QUEUE, "--url", url, "--count", "4").out());
     }
 
     @Test
@@ -131,15 +130,15 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldRefuseADestinationThatIsNone() throws IOException, InterruptedException {
-        CliProcess send = CliProcess.run("", "send", "orders", "--url", url);
+        CliRun send = CliRun.run("", "send", "orders", "--url", url);
 
         assertEquals(ExitCode.USAGE, send.exitCode());
         assertEquals(
                 List.of("epona: destination must be queue://name or topic://name: destination=orders"), send.err());
     }
 
-    private CliProcess receiveDurably(String option, String value) throws IOException, InterruptedException {
-        return CliProcess.run(
+    private CliRun receiveDurably(String option, String value) throws IOException, InterruptedException {
+        return CliRun.run(
                 "",
                 "receive",
                 "topic://news",

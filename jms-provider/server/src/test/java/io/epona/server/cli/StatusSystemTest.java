@@ -26,19 +26,19 @@ class StatusSystemTest {
         String uri;
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             uri = broker.uri();
-            CliProcess well = CliProcess.run("", "status", "--url", broker.uri());
+            CliRun well = CliRun.run("", "status", "--url", broker.uri());
             assertEquals(ExitCode.OK, well.exitCode(), well.err()::toString);
             assertTrue(well.out().stream().anyMatch(line -> line.matches("connections +1")), well.out()::toString);
 
             try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
                 context.createProducer().send(context.createQueue("DLQ.orders"), "given up");
             }
-            CliProcess troubled = CliProcess.run("", "status", "--url", broker.uri(), "--json");
+            CliRun troubled = CliRun.run("", "status", "--url", broker.uri(), "--json");
             assertEquals(ExitCode.INCOMPLETE, troubled.exitCode());
             JsonCheck.assertObjects(1, troubled.out());
             assertTrue(troubled.out().get(0).contains("{\"subject\":\"queue://DLQ.orders\""), troubled.out()::toString);
         }
-        CliProcess gone = CliProcess.run("", "status", "--url", uri);
+        CliRun gone = CliRun.run("", "status", "--url", uri);
         assertEquals(ExitCode.FAILED, gone.exitCode());
         assertEquals(1, gone.err().size(), gone.err()::toString);
     }
@@ -51,7 +51,7 @@ class StatusSystemTest {
             admin.setQueueProperties("large", true, Map.of("maxBytes", "10", "atLimit", "refuse"));
             context.createProducer().send(context.createQueue("large"), "more than that");
 
-            CliProcess full = CliProcess.run("", "status", "--url", broker.uri());
+            CliRun full = CliRun.run("", "status", "--url", broker.uri());
 
             assertTrue(
                     full.out().stream()

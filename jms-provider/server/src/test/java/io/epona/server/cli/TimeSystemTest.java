@@ -35,12 +35,12 @@ class TimeSystemTest {
         broker.close();
     }
 
-    private CliProcess execute(int exitCode, String... arguments) throws Exception {
+    private CliRun execute(int exitCode, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", broker.uri()));
-        CliProcess process = CliProcess.run("", all.toArray(new String[0]));
-        assertEquals(exitCode, process.exitCode(), process.err()::toString);
-        return process;
+        CliRun command = CliRun.run("", all.toArray(new String[0]));
+        assertEquals(exitCode, command.exitCode(), command.err()::toString);
+        return command;
     }
 
     private List<String> run(String... arguments) throws Exception {
@@ -48,8 +48,8 @@ class TimeSystemTest {
     }
 
     private void fails(int exitCode, String reason, String... arguments) throws Exception {
-        CliProcess process = execute(exitCode, arguments);
-        assertTrue(process.err().toString().contains(reason), process.err()::toString);
+        CliRun command = execute(exitCode, arguments);
+        assertTrue(command.err().toString().contains(reason), command.err()::toString);
     }
 
     @Test

@@ -21,8 +21,8 @@ class TlsSystemTest {
     @Test
     void shouldDoWhatTheManualShows() throws Exception {
         Path certificates = directory.resolve("certificates");
-        CliProcess made = CliProcess.run(
-                "", "certificate", "create", "--client", "alice", "--directory", certificates.toString());
+        CliRun made =
+                CliRun.run("", "certificate", "create", "--client", "alice", "--directory", certificates.toString());
         assertEquals(ExitCode.OK, made.exitCode(), made.err()::toString);
         String text = String.join("\n", made.out()).replace(directory + "/", "");
         assertTrue(Files.readString(MANUAL).contains("```\n" + text + "\n```"), text);
@@ -39,9 +39,9 @@ class TlsSystemTest {
             String options = made.out().get(3).substring(made.out().get(3).indexOf('?'));
             String url = broker.awaitReady() + options;
             assertTrue(url.startsWith("epona+tls://localhost:"), url);
-            CliProcess sent = CliProcess.run("a secret\n", "send", "queue://orders", "--url", url);
+            CliRun sent = CliRun.run("a secret\n", "send", "queue://orders", "--url", url);
             assertEquals(ExitCode.OK, sent.exitCode(), sent.err()::toString);
-            CliProcess received = CliProcess.run("", "receive", "queue://orders", "--url", url, "--count", "1");
+            CliRun received = CliRun.run("", "receive", "queue://orders", "--url", url, "--count", "1");
             assertEquals(List.of("a secret"), received.out());
         }
     }
@@ -64,13 +64,13 @@ class TlsSystemTest {
     @Test
     void shouldRefuseNamesThatAreNone() {
         String place = directory.toString();
-        assertEquals(ExitCode.USAGE, EponaCli.execute("certificate"));
+        assertEquals(ExitCode.USAGE, CliRun.exitCodeOf("certificate"));
         assertEquals(
-                ExitCode.USAGE, EponaCli.execute("certificate", "create", "--directory", place, "--client", "../x"));
+                ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "../x"));
         assertEquals(
-                ExitCode.USAGE, EponaCli.execute("certificate", "create", "--directory", place, "--client", "broker"));
+                ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "broker"));
         assertEquals(
-                ExitCode.USAGE, EponaCli.execute("certificate", "create", "--directory", place, "--host", "a,dns:b"));
-        assertEquals(ExitCode.USAGE, EponaCli.execute("certificate", "create", "--directory", place, "--days", "0"));
+                ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--host", "a,dns:b"));
+        assertEquals(ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--days", "0"));
     }
 }

@@ -55,7 +55,7 @@ class TxSystemTest {
     }
 
     private List<String> run(int exitCode, String... arguments) throws Exception {
-        CliProcess command = CliProcess.run("", arguments);
+        CliRun command = CliRun.run("", arguments);
         assertEquals(exitCode, command.exitCode(), () -> String.join("\n", command.err()));
         return command.out();
     }

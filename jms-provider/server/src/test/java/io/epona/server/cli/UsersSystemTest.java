@@ -36,7 +36,7 @@ class UsersSystemTest {
         List<String> all = new ArrayList<>(List.of("users"));
         all.addAll(List.of(arguments));
         all.addAll(List.of("--file", file));
-        return EponaCli.execute(all.toArray(new String[0]));
+        return CliRun.exitCodeOf(all.toArray(new String[0]));
     }
 
     private String text() throws IOException {
@@ -47,7 +47,7 @@ class UsersSystemTest {
     void shouldKeepUsersInAFileWithoutTheirPasswords() throws Exception {
         assertEquals(
                 0,
-                CliProcess.run("from stdin\n", "users", "add", "alice", "--file", file)
+                CliRun.run("from stdin\n", "users", "add", "alice", "--file", file)
                         .exitCode());
         assertEquals(0, users("add", "ops", "--roles", "admin,audit", "--password-file", right));
 
@@ -55,7 +55,7 @@ class UsersSystemTest {
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(file))));
         assertEquals(
                 List.of("user=alice roles= iterations=20000", "user=ops roles=admin,audit iterations=20000"),
-                CliProcess.run("", "users", "list", "--file", file).out());
+                CliRun.run("", "users", "list", "--file", file).out());
 
         assertEquals(0, users("remove", "alice"));
         assertFalse(text().contains("alice"), file);
@@ -82,9 +82,9 @@ class UsersSystemTest {
         Path config =
                 Files.writeString(directory.resolve("epona.properties"), "users=" + file + "\nrights=" + rights + "\n");
 
-        CliProcess yes = CliProcess.run(
+        CliRun yes = CliRun.run(
                 "", "users", "check", "alice", "send", "queue://a", "--file", file, "--rights", rights.toString());
-        CliProcess no = CliProcess.run(
+        CliRun no = CliRun.run(
                 "", "users", "check", "alice", "send", "queue://a.b", "--config", config.toString(), "--json");
 
         assertEquals(
@@ -118,7 +118,7 @@ class UsersSystemTest {
             String url = broker.awaitReady();
             as("alice", url, "send", "queue://q with \"spaces\"", "--count", "2");
             as("alice", url, "messages", "purge", "queue://q");
-            CliProcess.run("", "receive", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
+            CliRun.run("", "receive", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
             as("ops", url, "destinations", "create", "queue://r");
             as("ops", url, "messages", "move", "queue://q with \"spaces\"", "queue://r", "--limit", "1");
             as("ops", url, "messages", "purge", "queue://q with \"spaces\"");
@@ -170,7 +170,7 @@ class UsersSystemTest {
                     0, as("alice", url, "send", "queue://q", "--count", "1").exitCode());
 
             Files.writeString(rights, "allow * receive queue://#\nallow *\n");
-            CliProcess refused = as("ops", url, "reload");
+            CliRun refused = as("ops", url, "reload");
             assertEquals(ExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains(rights + " line=2"), refused.err()::toString);
             assertEquals(
@@ -191,10 +191,10 @@ class UsersSystemTest {
         }
     }
 
-    private CliProcess as(String user, String url, String... arguments) throws Exception {
+    private CliRun as(String user, String url, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", url, "--user", user, "--password-file", right));
-        return CliProcess.run("", all.toArray(new String[0]));
+        return CliRun.run("", all.toArray(new String[0]));
     }
 
     @Test
@@ -203,14 +203,14 @@ class UsersSystemTest {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--users", file)) {
             String url = broker.awaitReady();
 
-            CliProcess sent = CliProcess.run(
-                    "one\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", right);
+            CliRun sent =
+                    CliRun.run("one\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", right);
             assertEquals(0, sent.exitCode(), sent.err()::toString);
-            CliProcess refused = CliProcess.run(
-                    "two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
+            CliRun refused =
+                    CliRun.run("two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
             assertEquals(ExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains("EPONA-6001"), refused.err()::toString);
-            CliProcess received = CliProcess.run(
+            CliRun received = CliRun.run(
                     "",
                     "receive",
                     "queue://q",

@@ -26,10 +26,12 @@ import javax.transaction.xa.Xid;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@link ScenariosTest} lists, with branches of distributed transactions. */
+@Tag("slow")
 class BranchScenariosTest {
     private static final int SEGMENT_LENGTH = 65_536;
     private static final int TIMEOUT_MS = 30_000;
@@ -114,8 +116,13 @@ class BranchScenariosTest {
         for (int i = 0; Files.exists(first); i++) {
             assertEquals(true, i < 1_000, "nothing is dropped");
             send("passing", List.of(FILLING), 0);
-            assertQueue(List.of(FILLING), "passing");
+            try (Session plain = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
+                Message message =
+                        plain.createConsumer(plain.createQueue("passing")).receive(TIMEOUT_MS);
+                assertEquals(FILLING, message.getBody(String.class));
+            }
         }
+        assertQueue(List.of(), "passing");
     }
 
     private void restart(int node) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
-import io.epona.server.demo.FreePort;
+import io.epona.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class MemoryNodes implements AutoCloseable {
         this.cluster = cluster;
         this.settings = settings;
         for (int node = 0; node < COUNT; node++) {
-            ports.add(FreePort.find());
+            ports.add(Ports.next());
             nodes.add(null);
             start(node);
         }

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups, replays and searches when another of three nodes takes over. */
+@Tag("slow")
 class OrderAndPastTakeOverTest {
     private static final int TIMEOUT_MS = 30_000;
     private static final int COUNT = 100;

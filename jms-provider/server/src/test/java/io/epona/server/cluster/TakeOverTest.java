@@ -45,10 +45,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that agree in memory take over from each other while applications work, which notice nothing but a pause. */
+@Tag("slow")
 class TakeOverTest {
     private static final int SEGMENT_LENGTH = 65_536;
     private static final int ORDERS = 3_000;

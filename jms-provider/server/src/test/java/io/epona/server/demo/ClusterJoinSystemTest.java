@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.jvm.QuickJvm;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
@@ -67,7 +68,8 @@ class ClusterJoinSystemTest {
     void shouldGiveANodeThatLostItsDiskWhatTheOthersHave() throws Exception {
         Path settings = Files.writeString(directory.resolve("epona.conf"), "cluster.logLength=67108864\n");
         List<String> options = List.of("--config", settings.toString(), "--segment-length", "4194304");
-        try (BrokerCluster cluster = new BrokerCluster(EponaCli.class.getName(), directory, options)) {
+        try (BrokerCluster cluster =
+                new BrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
             cluster.start();
             EponaConnectionFactory factory = new EponaConnectionFactory(cluster.uri());
             int wiped = (cluster.leader() + 1) % BrokerCluster.NODES;
@@ -113,7 +115,8 @@ class ClusterJoinSystemTest {
 
     @Test
     void shouldMakeAClusterOfASingleBroker() throws Exception {
-        try (BrokerCluster cluster = new BrokerCluster(EponaCli.class.getName(), directory, List.of())) {
+        try (BrokerCluster cluster =
+                new BrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
             try (EponaBroker single = EponaBroker.builder()
                             .dataDirectory(cluster.directory(1))
                             .port(0)

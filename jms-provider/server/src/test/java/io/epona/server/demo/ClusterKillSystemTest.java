@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.jvm.QuickJvm;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class ClusterKillSystemTest {
 
     @BeforeEach
     void startNodes() throws IOException, InterruptedException {
-        cluster = new BrokerCluster(EponaCli.class.getName(), directory, SMALL_SEGMENTS);
+        cluster = new BrokerCluster(EponaCli.class.getName(), directory, SMALL_SEGMENTS, QuickJvm.options());
         cluster.start();
         factory = new EponaConnectionFactory(cluster.uri());
         drill = new FaultDrill(factory);

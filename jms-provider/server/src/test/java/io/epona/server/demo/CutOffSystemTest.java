@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.jvm.QuickJvm;
 import io.epona.server.proxy.FrameProxy;
+import io.epona.testing.Ports;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,8 +63,10 @@ class CutOffSystemTest {
         launch = new BrokerProcess.Launch(
                 EponaCli.class.getName(),
                 directory.resolve("data"),
-                FreePort.find(),
-                List.of("--config", config.toString()));
+                Ports.next(),
+                List.of("--config", config.toString()),
+                QuickJvm.options(),
+                List.of());
         broker = BrokerProcess.start(launch).awaitReady();
         Crew crew = new Crew(ledger);
         for (int i = 0; i < CONSUMERS; i++) {
@@ -105,9 +108,7 @@ class CutOffSystemTest {
     }
 
     private void cutOff(Crew crew, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
-        try (ServerSocket nobody = new ServerSocket(0)) {
-            proxy.leadTo(nobody.getLocalPort());
-        }
+        proxy.leadTo(Ports.next());
         proxy.cut();
         if (isBrokerKilled) {
             broker.kill();

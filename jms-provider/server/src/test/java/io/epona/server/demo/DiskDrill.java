@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.cluster.ClusterStatus;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.jvm.QuickJvm;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSRuntimeException;
 import java.io.IOException;
@@ -37,7 +38,8 @@ final class DiskDrill {
         Isolated.execute(List.of("ip", "link", "set", "lo", "up"));
         Path settings = Files.writeString(directory.resolve("epona.conf"), "cluster.logLength=67108864\n");
         List<String> options = List.of("--config", settings.toString(), "--segment-length", "1048576");
-        try (BrokerCluster cluster = new BrokerCluster(EponaCli.class.getName(), directory, options)) {
+        try (BrokerCluster cluster =
+                new BrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
             for (int node = 0; node < BrokerCluster.NODES; node++) {
                 Path data = Files.createDirectory(cluster.directory(node));
                 Isolated.execute(

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.jvm.QuickJvm;
+import io.epona.testing.Ports;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +59,8 @@ class KillSystemTest {
     void shouldKeepEveryPromiseWhenItsBrokerIsKilled(TestReporter reporter)
             throws IOException, InterruptedException, JMSException {
         reporter.publishEntry("seed", Long.toString(seed));
-        launch = new BrokerProcess.Launch(EponaCli.class.getName(), directory, FreePort.find(), SMALL_SEGMENTS);
+        launch = new BrokerProcess.Launch(
+                EponaCli.class.getName(), directory, Ports.next(), SMALL_SEGMENTS, QuickJvm.options(), List.of());
         broker = BrokerProcess.start(launch).awaitReady();
         DurableListener.subscribe(newLoad(0), NEWS);
         for (int round = 0; round < ROUNDS; round++) {

@@ -3,6 +3,7 @@ package io.epona.server.demo;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.demo.NodeNetwork.Side;
+import io.epona.server.jvm.QuickJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,7 @@ final class PartitionDrill {
                         EponaCli.class.getName(),
                         Path.of(arguments[0]),
                         List.of("--host", "0.0.0.0", "--segment-length", "262144"),
+                        QuickJvm.options(),
                         IntStream.range(0, BrokerCluster.NODES)
                                 .mapToObj(network::machine)
                                 .toList())) {

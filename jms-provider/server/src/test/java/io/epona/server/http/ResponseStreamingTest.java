@@ -18,9 +18,11 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large responses, slow clients and failing handlers. */
+@Tag("slow")
 class ResponseStreamingTest {
     private static final int MIB = 1 << 20;
     private static final int STREAM_LIMIT = 8;

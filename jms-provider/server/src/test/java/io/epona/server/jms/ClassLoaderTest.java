@@ -22,9 +22,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an application server relies on when it takes an application down: its class loader can go. */
+@Tag("slow")
 class ClassLoaderTest extends JmsTest {
     private static URL url(String entry) {
         try {

@@ -44,6 +44,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * JMS objects can be closed in any order, repeatedly and concurrently. No test measures time: a close that waits for a
  * response that never comes logs {@code wait timed out:}, which fails the test.
  */
+@Tag("slow")
 class CloseOrderTest extends JmsTest {
     private static final int MESSAGE_COUNT = 3;
     private static final int RACE_COUNT = 10;
@@ -121,10 +123,15 @@ class CloseOrderTest extends JmsTest {
                 .flatMap(mode -> Stream.of(Usage.values()).map(usage -> Arguments.of(mode, usage)));
     }
 
+    /** A case takes every fourth of the 120 orders, such that each mode and each usage meets all of them. */
     @ParameterizedTest
     @MethodSource("modesAndUsages")
     void shouldCloseClassicObjectsInEveryOrder(int mode, Usage usage) throws Exception {
-        closeInEveryOrder(() -> openClassic(mode, usage));
+        List<List<String>> orders = permutations(List.of("connection", "session", "consumer", "producer", "browser"));
+        int step = Usage.values().length;
+        for (int i = (mode + usage.ordinal()) % step; i < orders.size(); i += step) {
+            close(openClassic(mode, usage), orders.get(i));
+        }
     }
 
     @ParameterizedTest

@@ -3,18 +3,28 @@ package io.epona.server.jms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.epona.broker.BrokerBuilder;
+import io.epona.protocol.Durability;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction keeps a message that has more subscriptions than bytes. */
+@Tag("slow")
 class FanOutReclaimTest extends SmallSegmentsTest {
     private static final String TEXT = "article 4711 costs 9.99";
+
+    @Override
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        // Saves an fsync for each subscription.
+        return super.store(builder).durability(Durability.OS);
+    }
 
     /** 8,191 is the highest fan-out that a queue entry records. */
     @ParameterizedTest

@@ -4,6 +4,7 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cluster.Twin;
+import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,8 +24,8 @@ public abstract class JmsTest {
 
     private final String vmName = "jms-test-" + BROKERS.incrementAndGet();
     private final Twin twin = new Twin();
+    private final int port = Ports.next();
     private EponaBroker broker;
-    private int port;
 
     @BeforeEach
     protected void startBroker() throws Exception {
@@ -32,7 +33,6 @@ public abstract class JmsTest {
         broker = isTwin()
                 ? twin.start(settings, directory, store(EponaBroker.builder()).port(0), directory.resolve("twin"))
                 : settings.start();
-        port = broker.port();
     }
 
     private boolean isTwin() {

@@ -30,9 +30,11 @@ import jakarta.jms.TopicRequestor;
 import jakarta.jms.TopicSession;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queues and topics that end with their connection. */
+@Tag("slow")
 class TemporaryDestinationTest extends JmsTest {
     private static String text(Message message) throws JMSException {
         assertNotNull(message, "no message came in time");

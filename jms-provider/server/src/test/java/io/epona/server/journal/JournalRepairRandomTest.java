@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repairs after damage at random places: whatever it is, the copy reads, and the original is as it was. */
+@Tag("slow")
 class JournalRepairRandomTest {
     private static final int RUNS = Integer.getInteger("epona.test.runs", 12);
     private static final int MAX_DAMAGES = 3;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.CliRun;
 import io.epona.server.cli.JournalFiles;
 import io.epona.server.cli.JsonCheck;
 import io.epona.server.shell.ExitCode;
@@ -33,7 +33,7 @@ class JournalRepairSystemTest {
         copy = new JournalFiles(directory.resolve("copy"));
     }
 
-    private CliProcess repair(String... options) throws Exception {
+    private CliRun repair(String... options) throws Exception {
         String[] arguments = new String[options.length + 5];
         arguments[0] = "journal";
         arguments[1] = "repair";
@@ -41,17 +41,17 @@ class JournalRepairSystemTest {
         arguments[3] = "--to";
         arguments[4] = copy.directory().toString();
         System.arraycopy(options, 0, arguments, 5, options.length);
-        return CliProcess.run("", arguments);
+        return CliRun.run("", arguments);
     }
 
-    private static String text(CliProcess process) {
-        return String.join("\n", process.out()) + "\n" + String.join("\n", process.err());
+    private static String text(CliRun command) {
+        return String.join("\n", command.out()) + "\n" + String.join("\n", command.err());
     }
 
-    private static void assertSays(CliProcess process, String part) {
+    private static void assertSays(CliRun command, String part) {
         assertTrue(
-                JournalFiles.withoutNumbers(text(process)).contains(part),
-                () -> part + " is not in:\n" + text(process));
+                JournalFiles.withoutNumbers(text(command)).contains(part),
+                () -> part + " is not in:\n" + text(command));
     }
 
     @Test
@@ -60,7 +60,7 @@ class JournalRepairSystemTest {
         JournalFiles.flip(original.segment(), original.offsetOf("second order"));
         List<String> before = original.listing();
 
-        CliProcess repair = repair();
+        CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "isIntact=false type=MessageAdded messages=N queues=orders messageId=ID:");
@@ -79,7 +79,7 @@ class JournalRepairSystemTest {
         // The version of the schema, which the effect can do without.
         JournalFiles.flip(original.segment(), body + EFFECT_HEADER_LENGTH - 1);
 
-        CliProcess repair = repair("--json");
+        CliRun repair = repair("--json");
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         JsonCheck.assertObjects(1, repair.out());
@@ -93,7 +93,7 @@ class JournalRepairSystemTest {
         original.fill();
         JournalFiles.flip(original.segment(), original.offsetOf("first bill"));
 
-        CliProcess repair = repair();
+        CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "isIntact=true type=MessageAdded messages=N queues=bills");
@@ -108,7 +108,7 @@ class JournalRepairSystemTest {
         int body = original.offsetOfRecord("DestinationCreated") + RECORD_HEADER_LENGTH;
         JournalFiles.flip(original.segment(), body + EFFECT_HEADER_LENGTH + 1);
 
-        CliProcess repair = repair();
+        CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "note: queue is named after the messages in it: number=1 name=orders");
@@ -126,9 +126,8 @@ class JournalRepairSystemTest {
         JournalFiles.flip(original.journal().resolve("0000000000040000.epj"), 20);
         List<String> before = original.listing();
 
-        CliProcess repair = repair();
-        CliProcess export =
-                CliProcess.run("", "journal", "export", original.directory().toString());
+        CliRun repair = repair();
+        CliRun export = CliRun.run("", "journal", "export", original.directory().toString());
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000040000.epj offset=0 ");
@@ -156,9 +155,8 @@ class JournalRepairSystemTest {
         original = written.inSmallSegments(original.directory());
         original.addNextSegment();
 
-        CliProcess verify =
-                CliProcess.run("", "journal", "verify", original.directory().toString());
-        CliProcess repair = repair();
+        CliRun verify = CliRun.run("", "journal", "verify", original.directory().toString());
+        CliRun repair = repair();
 
         assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify));
         assertEquals(ExitCode.OK, repair.exitCode(), () -> text(repair));
@@ -172,7 +170,7 @@ class JournalRepairSystemTest {
             file.write(new byte[64]);
         }
 
-        CliProcess repair = repair();
+        CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000000000.epj offset=0 ");
@@ -186,7 +184,7 @@ class JournalRepairSystemTest {
             file.setLength(original.offsetOf("third order") + 3);
         }
 
-        CliProcess repair = repair();
+        CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "note: file is shorter than its segment, what was at its end is lost: file=");
@@ -197,10 +195,10 @@ class JournalRepairSystemTest {
     void shouldCopyWhatIsSoundAndRefuseDirectoriesThatWillNotDo() throws Exception {
         original.fill();
 
-        CliProcess sound = repair();
-        CliProcess again = repair();
+        CliRun sound = repair();
+        CliRun again = repair();
         copy = new JournalFiles(original.directory().resolve("copy"));
-        CliProcess within = repair();
+        CliRun within = repair();
 
         assertEquals(ExitCode.OK, sound.exitCode(), () -> text(sound));
         assertSays(sound, "COPIED: ");

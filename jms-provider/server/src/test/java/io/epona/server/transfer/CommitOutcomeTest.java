@@ -8,6 +8,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.wire.CommitDecoder;
 import io.epona.server.proxy.FrameProxy;
+import io.epona.testing.ExpectsBackgroundFailure;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -19,12 +20,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application learns, as the manual says, of a commit that no answer comes to. */
+@Tag("slow")
 class CommitOutcomeTest {
     private static final String OUTCOME_UNKNOWN = "EPONA-4003";
     private static final String CONNECT_FAILED = "EPONA-1013";
@@ -111,6 +114,7 @@ class CommitOutcomeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @ExpectsBackgroundFailure("wait timed out:")
     void shouldFindTheOutcomeByAMessage(boolean isCommitted) throws Exception {
         CommitGap gap = new CommitGap(isCommitted);
         proxy.rule(gap);

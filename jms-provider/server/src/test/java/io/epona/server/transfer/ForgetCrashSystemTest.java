@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.CliRun;
 import io.epona.server.transfer.StopPoint.Call;
 import io.epona.server.transfer.StopPoint.When;
 import jakarta.jms.XAConnection;
@@ -63,7 +63,7 @@ class ForgetCrashSystemTest {
         session.createProducer(session.createQueue(Mover.OUT)).send(session.createTextMessage("a"));
         resource.end(XID, XAResource.TMSUCCESS);
         resource.prepare(XID);
-        CliProcess operator = CliProcess.run("", "tx", "commit", XID.toString(), "--url", rig.brokerUri());
+        CliRun operator = CliRun.run("", "tx", "commit", XID.toString(), "--url", rig.brokerUri());
         assertEquals(0, operator.exitCode(), () -> String.join(" ", operator.err()));
         return resource;
     }

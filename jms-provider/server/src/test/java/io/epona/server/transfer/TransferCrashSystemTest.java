@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.server.cli.CliProcess;
+import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -13,7 +14,6 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ class TransferCrashSystemTest {
     @TempDir
     private Path directory;
 
-    private int port;
+    private final int port = Ports.next();
     private CliProcess broker;
 
     @Test
@@ -56,9 +56,6 @@ class TransferCrashSystemTest {
     }
 
     private void run(Random random, Path place, String seed) throws Exception {
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
         startBroker(place);
         String uri = "epona://127.0.0.1:" + port;
         try {

@@ -21,12 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
  * and its answer is under way. After recovery each move is on both sides or on neither, as the point demands. What an
  * operator has decided is reported until it is forgotten.
  *
- * <p>{@code -Depona.matrix.rounds=N} goes through all points so often, from the second time on in another order each;
- * {@code -Depona.matrix.point=BROKER-COMMIT-AFTER} stops at one only, and {@code -Depona.seed=…} repeats the orders.
+ * <p>By default every point is tested with one of the three victims, chosen by {@code -Depona.seed=…}.
+ * {@code -Depona.matrix.rounds=N}, which {@code -Psoak} sets, tests every point with every victim N times;
+ * {@code -Depona.matrix.point=BROKER-COMMIT-AFTER} tests one point with every victim.
  */
 class TransferMatrixSystemTest {
     private static final int ROUNDS = Integer.getInteger("epona.matrix.rounds", 1);
     private static final String POINT = System.getProperty("epona.matrix.point");
+    private static final boolean IS_SAMPLED = POINT == null && System.getProperty("epona.matrix.rounds") == null;
     private static final long SEED = Long.getLong("epona.seed", System.nanoTime());
 
     @TempDir
@@ -86,8 +88,13 @@ class TransferMatrixSystemTest {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {
             List<StopPoint> points = points();
-            if (round > 0) {
-                Collections.shuffle(points, random);
+            Collections.shuffle(points, random);
+            if (IS_SAMPLED) {
+                // All lanes shuffle alike, so their shares add up to all points.
+                int laneCount = Victim.values().length;
+                points = points.subList(
+                        points.size() * victim.ordinal() / laneCount,
+                        points.size() * (victim.ordinal() + 1) / laneCount);
             }
             String name = "seed=" + SEED + " round=" + round + " victim=" + victim;
             System.out.println(name);

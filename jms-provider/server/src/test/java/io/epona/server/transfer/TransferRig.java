@@ -57,7 +57,7 @@ final class TransferRig implements AutoCloseable {
     }
 
     private void launchBroker() throws IOException {
-        broker = CliProcess.startShort(
+        broker = CliProcess.startClass(
                 EponaCli.class.getName(),
                 "run",
                 "--config",
@@ -83,7 +83,7 @@ final class TransferRig implements AutoCloseable {
     }
 
     void startMover() throws IOException {
-        mover = CliProcess.startShort(TransferProcess.class.getName(), proxy.uri(), directory.toString(), "serve");
+        mover = CliProcess.startClass(TransferProcess.class.getName(), proxy.uri(), directory.toString(), "serve");
     }
 
     void killMover() {

@@ -16,9 +16,11 @@ import jakarta.jms.Session;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How quick a producer of non-persistent messages may be that has subscribers. */
+@Tag("slow")
 class PaceTest extends JmsTest {
     private static final int COUNT = 10_000;
     private static final int SUBSCRIBERS = 3;

@@ -31,9 +31,11 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Users and rights that change while their clients are at work. */
+@Tag("slow")
 class ReloadTest extends JmsTest {
     private static final String EVERYTHING = "allow * all queue://#\n";
 

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages that are to be delivered later. */
+@Tag("slow")
 class DeliveryDelayTest extends JmsTest {
     private static final long DELAY_MS = 700;
     private static final long LONG_DELAY_MS = 3_600_000;

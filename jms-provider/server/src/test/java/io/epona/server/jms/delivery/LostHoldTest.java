@@ -12,6 +12,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.server.jms.ServerThreads;
 import io.epona.server.jms.transaction.XaTest;
 import io.epona.server.proxy.FrameProxy;
+import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -22,7 +23,6 @@ import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -34,6 +34,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A client is cut off for longer than its messages are kept for it, another client takes them, and the first comes back:
  * its work has to fail, and nothing that it had fetched ahead may reach its application as new.
  */
+@Tag("slow")
 class LostHoldTest extends XaTest {
     private static final String QUEUE = "orders";
     private static final List<String> TEXTS = List.of("0", "1", "2", "3", "4");
@@ -106,9 +108,7 @@ class LostHoldTest extends XaTest {
     }
 
     private void cutOff() throws Exception {
-        try (ServerSocket nobody = new ServerSocket(0)) {
-            proxy.leadTo(nobody.getLocalPort());
-        }
+        proxy.leadTo(Ports.next());
         proxy.cut();
     }
 

@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is known of messages that come back, and when they come again. */
+@Tag("slow")
 class RedeliveryTest extends JmsTest {
     private static final long DELAY_MS = 1_000;
     private static final long LONG_DELAY_MS = 3_000;

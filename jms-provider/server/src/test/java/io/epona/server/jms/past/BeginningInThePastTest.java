@@ -31,9 +31,11 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions that begin in the past. */
+@Tag("slow")
 class BeginningInThePastTest extends SmallSegmentsTest {
     private static final String REPLAYED = "JMS_Epona_Replayed";
     private static final int MANY = 3_000;

@@ -32,9 +32,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages of the past come again. */
+@Tag("slow")
 class ReplayTest extends SmallSegmentsTest {
     private static final int TRANSACTION_MEMORY = 2_000;
     private static final int COUNT = 50;

@@ -35,9 +35,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Searches find the same with an index as without. */
+@Tag("slow")
 class SearchIndexTest extends SmallSegmentsTest {
     private static final int COUNT = 4_000;
     private static final int CUSTOMERS = 1_000;

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Random;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * memory, while the log is reclaimed and the broker starts from the log or from a checkpoint: what is in queues and
  * subscriptions is always what a model says, in its order.
  */
+@Tag("slow")
 class LargeTransactionRandomTest extends SmallSegmentsTest {
     private static final int STEPS = Integer.getInteger("epona.largeSteps", 600);
     private static final int TRANSACTION_MEMORY = 2_000;

@@ -17,11 +17,13 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Branches of which sessions take leave without an answer, as in a Jakarta EE server. */
+@Tag("slow")
 class XaEarlyEndTest extends XaTest {
     private final List<XAConnection> connections = new ArrayList<>();
     private FrameProxy proxy;

@@ -9,9 +9,9 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HelloEncoder;
 import io.epona.server.proxy.FrameProxy;
+import io.epona.testing.Ports;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -71,9 +71,7 @@ class XaErrorCodesTest extends XaTest {
         lostSession.getXAResource().start(xid, XAResource.TMJOIN);
         send(lostSession, "out", "a");
         lostSession.getXAResource().end(xid, XAResource.TMSUCCESS);
-        try (ServerSocket nobody = new ServerSocket(0)) {
-            proxy.leadTo(nobody.getLocalPort());
-        }
+        proxy.leadTo(Ports.next());
 
         proxy.cut();
 

@@ -8,6 +8,7 @@ import io.epona.protocol.wire.BranchAnsweredDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.server.proxy.FrameProxy;
+import io.epona.testing.Ports;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -15,7 +16,6 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -29,9 +29,11 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Branches of which a session, whose connection is lost and comes back, has a part. */
+@Tag("slow")
 class XaOutageTest extends XaTest {
     /** Three of them are more than a session may send without a word from the broker. */
     private static final String LARGE = "x".repeat(900 * 1024);
@@ -185,9 +187,7 @@ class XaOutageTest extends XaTest {
         resource.start(xid, XAResource.TMNOFLAGS);
         List<String> texts = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
         send(session, "out", texts.get(0));
-        try (ServerSocket nobody = new ServerSocket(0)) {
-            proxy.leadTo(nobody.getLocalPort());
-        }
+        proxy.leadTo(Ports.next());
         proxy.cut();
         sendAsync(texts.subList(1, texts.size()));
         proxy.leadTo(URI.create(uri()).getPort());
@@ -222,9 +222,7 @@ class XaOutageTest extends XaTest {
         lostResource.start(xid, startFlags);
         send(lostSession, "out", "lost");
         lostResource.end(xid, XAResource.TMSUCCESS);
-        try (ServerSocket nobody = new ServerSocket(0)) {
-            proxy.leadTo(nobody.getLocalPort());
-        }
+        proxy.leadTo(Ports.next());
         proxy.cut();
         HeldCredit.await(failed);
         return lostResource;

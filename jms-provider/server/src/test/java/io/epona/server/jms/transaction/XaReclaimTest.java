@@ -19,13 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the journal says of branches, and segments that are much shorter than that. */
+@Tag("slow")
 class XaReclaimTest extends XaTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;
     private static final int ROUND_LIMIT = 1_000;
@@ -104,7 +107,7 @@ class XaReclaimTest extends XaTest {
                 segments = now;
             }
             assertTrue(System.nanoTime() < deadlineNs, "log goes on by itself: segments=" + now);
-            Thread.onSpinWait();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }
 

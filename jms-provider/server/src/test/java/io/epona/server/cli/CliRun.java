@@ -1,0 +1,45 @@
+package io.epona.server.cli;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.epona.server.shell.StandardStreams;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The result of a command that ran in the test's own JVM, which saves starting one. {@code err} has what the command prints, but
+ * not its log. Use {@link CliProcess} where the process matters: signals, heap, locale, the log, and {@code epona run}.
+ */
+public record CliRun(int exitCode, List<String> out, List<String> err) {
+    /** @param input all of its standard input */
+    public static CliRun run(String input, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StringWriter err = new StringWriter();
+        StandardStreams streams =
+                new StandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
+        // A command sets the log level for the whole JVM.
+        Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
+        Level level = logger.getLevel();
+        try {
+            int exitCode = EponaCli.commandLine(streams, arguments)
+                    .setErr(new PrintWriter(err))
+                    .execute(arguments);
+            return new CliRun(
+                    exitCode,
+                    out.toString(StandardCharsets.UTF_8).lines().toList(),
+                    err.toString().lines().toList());
+        } finally {
+            logger.setLevel(level);
+        }
+    }
+
+    /** Runs a command without input. */
+    public static int exitCodeOf(String... arguments) {
+        return run("", arguments).exitCode();
+    }
+}
