@@ -9,9 +9,7 @@ import io.epona.journal.JournalVisitor;
 import io.epona.journal.RecordView;
 import io.epona.server.text.FieldText;
 import io.epona.server.text.Json;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,8 +18,6 @@ import java.util.Set;
 /** Prints records as they are read, one a line. */
 final class JournalDump implements JournalVisitor {
     static final String BATCH = "Batch";
-
-    private static final int CHECK_INTERVAL = 256;
 
     private final JournalInspection inspection;
     private final PrintWriter out;
@@ -32,7 +28,6 @@ final class JournalDump implements JournalVisitor {
     private long to = Long.MAX_VALUE;
     private Set<String> types = Set.of();
     private boolean isDamaged;
-    private long printedCount;
 
     JournalDump(JournalInspection inspection, PrintWriter out, PrintWriter err, boolean isJson, EffectReader reader) {
         this.inspection = inspection;
@@ -76,10 +71,6 @@ final class JournalDump implements JournalVisitor {
         // Not println, which would flush each line.
         out.print(isJson ? json(view, type, fields) : text(view, type, fields));
         out.print('\n');
-        // The check flushes, so not after every line either.
-        if (++printedCount % CHECK_INTERVAL == 0 && out.checkError()) {
-            throw new UncheckedIOException("cannot write to standard output", new IOException("stream is closed"));
-        }
     }
 
     private static String text(RecordView view, String type, Map<String, Object> fields) {

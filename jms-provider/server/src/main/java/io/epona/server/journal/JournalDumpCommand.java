@@ -85,7 +85,7 @@ final class JournalDumpCommand implements Callable<Integer>, Verbose {
             if (JournalText.isTorn(end)) {
                 err.println(JournalText.tornTail(end, inspection));
             }
-            return dump.isDamaged() || out.checkError() ? ExitCode.FAILED : ExitCode.OK;
+            return dump.isDamaged() ? ExitCode.FAILED : ExitCode.OK;
         }
     }
 

@@ -12,7 +12,6 @@ import io.epona.server.shell.Progress;
 import io.epona.server.text.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +34,6 @@ final class JournalExport {
     static final int VERSION = 1;
 
     private static final int MAX_SCANS_WITHOUT_PROGRESS = 5;
-    private static final int CHECK_INTERVAL = 256;
 
     private final Path directory;
     private final ExportSelection selection;
@@ -207,11 +205,8 @@ final class JournalExport {
     }
 
     private void printLine(Map<String, Object> line) {
-        // Not println, which would flush each line; and the check flushes, so not after every line either.
+        // Not println, which would flush each line.
         out.print(Json.of(line));
         out.print('\n');
-        if (progress.count() % CHECK_INTERVAL == 0 && out.checkError()) {
-            throw new UncheckedIOException("cannot write to standard output", new IOException("stream is closed"));
-        }
     }
 }

@@ -55,7 +55,7 @@ final class JournalExportCommand implements Callable<Integer>, Verbose {
         PrintWriter err = spec.commandLine().getErr();
         try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             boolean isComplete = new JournalExport(directory.path(), selection, out, err).run();
-            return isComplete && !out.checkError() ? ExitCode.OK : ExitCode.FAILED;
+            return isComplete ? ExitCode.OK : ExitCode.FAILED;
         }
     }
 }

@@ -3,10 +3,12 @@ package io.epona.server.shell;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -27,8 +29,35 @@ public record StandardStreams(InputStream in, OutputStream out) {
         return ((Owner) command.root().userObject()).streams();
     }
 
-    /** Standard output in UTF-8, whatever the locale, and buffered. */
+    /**
+     * Standard output in UTF-8, whatever the locale, and buffered. A failed write throws {@link UncheckedIOException}, so that
+     * a listing ends when its pipe is closed or its disk is full.
+     */
     public PrintWriter bufferedOut() {
-        return new PrintWriter(new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8)));
+        return new PrintWriter(
+                new BufferedWriter(new OutputStreamWriter(new UncheckedOutput(out), StandardCharsets.UTF_8)));
+    }
+
+    /** {@link PrintWriter} swallows an {@link IOException}, but not an unchecked one. The target must not buffer. */
+    private static final class UncheckedOutput extends OutputStream {
+        private final OutputStream target;
+
+        UncheckedOutput(OutputStream target) {
+            this.target = target;
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            try {
+                target.write(bytes, offset, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write to standard output: cause=" + e.getMessage(), e);
+            }
+        }
     }
 }
