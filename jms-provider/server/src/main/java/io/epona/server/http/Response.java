@@ -153,7 +153,7 @@ final class Response extends OutputStream {
             if (!written.awaitUninterruptibly(timeoutMs)) {
                 throw new CancelledException("client does not read the response: waitedMs=" + timeoutMs);
             } else if (!written.isSuccess()) {
-                throw new CancelledException("client has disconnected: cause=" + written.cause());
+                throw new CancelledException("client has disconnected: " + written.cause());
             }
         }
         buffer.clear();
@@ -167,8 +167,9 @@ final class Response extends OutputStream {
         }
         isStreaming = pool.streams().tryAcquire();
         if (!isStreaming) {
-            throw new CancelledException("too many large responses in progress, retry later or request less: limit="
-                    + pool.workload().streams());
+            throw new CancelledException(
+                    "too many large responses in progress, retry later or request less: maxStreams="
+                            + pool.workload().streams());
         }
         if (supportsChunks) {
             HttpUtil.setTransferEncodingChunked(head, true);
