@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -16,13 +17,17 @@ final class HangReport {
     /** A stopped process never responds. */
     private static final long JCMD_TIMEOUT_S = 15;
 
+    private static final AtomicInteger COUNT = new AtomicInteger();
+
     private HangReport() {}
 
     /** @param what names the test or JVM that hangs */
     static void dumpAndKill(String what) {
         try {
             Path directory = Files.createDirectories(Path.of("target", "surefire-reports"));
-            Path file = Files.createTempFile(directory, "threads-", ".txt").toAbsolutePath();
+            Path file = directory
+                    .resolve("threads-" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet() + ".txt")
+                    .toAbsolutePath();
             Console.println("timed out: " + what + " threadDumps=" + file);
             Files.writeString(file, "=== " + what + "\n" + ownThreads());
             for (ProcessHandle child : ChildProcesses.list()) {

@@ -11,7 +11,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Prints a line when a test JVM starts, when a slow class ends, when a test fails, and each minute while a class runs. Confined
+ * Prints a line when a test JVM starts, when a slow class ends, when a test fails or is skipped, and each minute while a class runs. Confined
  * to the launcher's thread.
  */
 public final class ProgressListener implements TestExecutionListener {
@@ -56,6 +56,12 @@ public final class ProgressListener implements TestExecutionListener {
     }
 
     @Override
+    public void executionSkipped(TestIdentifier test, String reason) {
+        String prefix = running == null ? "" : running.getDisplayName() + " ";
+        Console.println(prefix + "skipped: " + test.getLegacyReportingName() + ": " + reason);
+    }
+
+    @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         if (running == null) {
             return;
@@ -63,6 +69,9 @@ public final class ProgressListener implements TestExecutionListener {
         testCount += test.isTest() ? 1 : 0;
         if (result.getStatus() == TestExecutionResult.Status.FAILED) {
             Console.println(running.getDisplayName() + " FAILED: " + test.getLegacyReportingName());
+        } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
+            executionSkipped(
+                    test, result.getThrowable().map(Throwable::getMessage).orElse("no reason given"));
         }
         if (test.equals(running)) {
             running = null;

@@ -66,6 +66,8 @@ class GuardsTest {
         find("^unexpected\\(\\) FAILED .*IllegalStateException: other");
         find("^timedOutWait\\(\\) FAILED .*wait timed out: for=planted");
         find("^harmlessWarning\\(\\) SUCCESSFUL");
+        find("] .*BackgroundFailures FAILED: uncaught");
+        find("] .*BackgroundFailures skipped: skips.*needs a horse");
     }
 
     private int run(String option, String planted) throws IOException, InterruptedException {

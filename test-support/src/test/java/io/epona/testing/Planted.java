@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,11 @@ final class Planted {
         @Test
         void timedOutWait() {
             LoggerFactory.getLogger(Planted.class).warn("wait timed out: for={}", "planted");
+        }
+
+        @Test
+        void skips() {
+            Assumptions.abort("needs a horse");
         }
 
         @Test
