@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- What the journal holds: what became true. The template id is the record's type. A field is only ever added at the end
-     of a block, with sinceVersion; an id is never used again. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="6" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+     of a block, with sinceVersion; an id is never used again. A new effect or field is written only when EffectsFormat
+     allows its version. -->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="7" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -247,5 +248,9 @@
         <field name="term" id="1" type="int64" />
         <field name="sequence" id="2" type="int64" />
         <field name="logPosition" id="3" type="int64" />
+    </sbe:message>
+    <!-- Effects of this version may follow. A release that does not know this effect refuses the journal. -->
+    <sbe:message name="FormatActivated" id="51" sinceVersion="7">
+        <field name="effectsVersion" id="1" type="uint16" />
     </sbe:message>
 </sbe:messageSchema>

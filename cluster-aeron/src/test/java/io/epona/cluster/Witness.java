@@ -9,6 +9,7 @@ import org.agrona.DirectBuffer;
 
 /** A node that writes down what it hears of the agreement. */
 class Witness implements Agreement.Member {
+    volatile int commonEffectsVersion;
     /** What was agreed, by the first number in each batch, and where the log goes on behind it. */
     final List<Heard> heard = new CopyOnWriteArrayList<>();
 
@@ -22,6 +23,11 @@ class Witness implements Agreement.Member {
 
     List<Integer> numbers() {
         return heard.stream().map(Heard::number).toList();
+    }
+
+    @Override
+    public void onCommonEffectsVersion(int version) {
+        commonEffectsVersion = version;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.LeadershipLostException;
+import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.broker.transport.BrokerTransport;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
@@ -104,6 +105,9 @@ public final class EponaBroker implements AutoCloseable {
             if (settings.isDurable()) {
                 core.indexIn(settings.journalConfig().directory());
             }
+            if (settings.replica() != null) {
+                core.limitFormatTo(settings.replica()::commonEffectsVersion);
+            }
             if (access != null) {
                 access.start(core);
             }
@@ -117,6 +121,9 @@ public final class EponaBroker implements AutoCloseable {
             throw new BrokerStartException(Reason.JOURNAL_DAMAGED, e.getMessage(), e);
         } catch (JournalOpenException e) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, e.getMessage(), e);
+        } catch (UnsupportedFormatException e) {
+            throw new BrokerStartException(
+                    Reason.DIRECTORY_NOT_USABLE, e.getMessage() + " directory=" + settings.directory(), e);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new BrokerStartException(
                     Reason.JOURNAL_DAMAGED,

@@ -48,6 +48,7 @@ import io.epona.broker.session.PeerHandler;
 import io.epona.broker.session.Service;
 import io.epona.broker.session.TemporaryRequests;
 import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.Recorded;
 import io.epona.broker.transaction.BranchCompletion;
 import io.epona.broker.transaction.Branches;
@@ -66,6 +67,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,6 +110,7 @@ public final class BrokerCore {
     private final LastValues lastValues;
     private final Timetable timetable;
     private final Gathering gathering;
+    private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
     private boolean isUpkeepScheduled;
     private boolean isWriteScheduled;
     private final Queue<MessageQueue> queuesAwaitingHolders = new ArrayDeque<>();
@@ -279,6 +282,11 @@ public final class BrokerCore {
         service.access().reloadBy(reloader);
     }
 
+    /** For the leader of a cluster, before it {@linkplain #start serves}: writes no later effects version than this. */
+    public void limitFormatTo(IntSupplier versionOfAllNodes) {
+        commonVersion = versionOfAllNodes;
+    }
+
     private void onWork(MessageQueue queue) {
         // While the journal is read there is nobody to hand anything to.
         if (service != null) {
@@ -289,6 +297,7 @@ public final class BrokerCore {
 
     /** Begins to serve. Queues whose former consumers may hold messages wait for them a while. */
     public void start() {
+        activateFormat();
         for (MessageQueue queue : service.state().destinations().durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
                 queuesAwaitingHolders.add(queue);
@@ -302,6 +311,13 @@ public final class BrokerCore {
         inquiries().begin();
         service.state().destinations().temporaries().awaitOwners();
         loop.schedule(service.settings().resumeGraceMs(), temporaryRequests::endAbandoned);
+    }
+
+    private void activateFormat() {
+        service.state()
+                .effects()
+                .format()
+                .activate(commonVersion.getAsInt(), service.state().effects());
     }
 
     private void giveUpHolders() {
@@ -336,6 +352,7 @@ public final class BrokerCore {
     }
 
     private void work() {
+        activateFormat();
         service.state().publisher().endCycle();
         dueMessages.release();
         int waitingCount = service.confirmations().count();

@@ -5,6 +5,7 @@ import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
+import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
@@ -21,6 +22,7 @@ import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.journal.RecordView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +51,7 @@ public final class EffectReader {
             Map.entry(MessageRelocatedDecoder.TEMPLATE_ID, "MessageRelocated"),
             Map.entry(NumbersGivenDecoder.TEMPLATE_ID, "NumbersGiven"),
             Map.entry(BatchAgreedDecoder.TEMPLATE_ID, "BatchAgreed"),
+            Map.entry(FormatActivatedDecoder.TEMPLATE_ID, "FormatActivated"),
             Map.entry(ProducerAdvancedDecoder.TEMPLATE_ID, "ProducerAdvanced"),
             Map.entry(MessagesReturnedDecoder.TEMPLATE_ID, "MessagesReturned"),
             Map.entry(DestinationDeletedDecoder.TEMPLATE_ID, "DestinationDeleted"),
@@ -85,7 +88,7 @@ public final class EffectReader {
 
     /** The name of the effect in a record; {@code Unknown} if a newer version wrote it. */
     public static String typeName(RecordView view) {
-        return TYPES.getOrDefault(view.type(), UNKNOWN);
+        return view.version() > EffectsFormat.SUPPORTED ? UNKNOWN : TYPES.getOrDefault(view.type(), UNKNOWN);
     }
 
     /**
@@ -143,6 +146,7 @@ public final class EffectReader {
                 putOrigin(fields, effect.producerId(), effect.sequence());
             }
             case BatchAgreedDecoder.TEMPLATE_ID -> describeAgreed(view, fields);
+            case FormatActivatedDecoder.TEMPLATE_ID -> describeFormat(view, fields);
             default -> {
                 if (!branches.describe(view, fields) && !pending.describe(view, fields)) {
                     fields.put("recordType", (long) view.type());
@@ -219,6 +223,11 @@ public final class EffectReader {
         fields.put("term", effect.term());
         fields.put("sequence", effect.sequence());
         fields.put("logPosition", effect.logPosition());
+    }
+
+    private void describeFormat(RecordView view, Map<String, Object> fields) {
+        var effect = new FormatActivatedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
+        fields.put("effectsVersion", (long) effect.effectsVersion());
     }
 
     private void describeDeletion(RecordView view, Map<String, Object> fields) {

@@ -32,7 +32,10 @@ public final class MessageImport implements AutoCloseable {
     private long durableCount;
 
     private MessageImport(Path directory) throws JournalOpenException {
-        output = JournalOutput.open(JournalConfig.builder(directory).build(), known);
+        output = JournalOutput.open(JournalConfig.builder(directory).build(), view -> {
+            known.onRecord(view);
+            effects.format().apply(view.type(), view.buffer(), view.offset(), view.position());
+        });
         effects.open(output.journal());
     }
 

@@ -42,7 +42,7 @@ public final class Checkpoints {
     private final Journal journal;
     private final BrokerState state;
     private final List<Recorded> recorded;
-    private final EffectWriter effects = new EffectWriter(Durability.OS);
+    private final EffectWriter effects;
 
     private long lastPosition;
     private long lastLength;
@@ -60,6 +60,7 @@ public final class Checkpoints {
         this.journal = journal;
         this.state = state;
         this.recorded = recorded;
+        effects = new EffectWriter(Durability.OS, state.effects().format());
         lastPosition = recovery.checkpointPosition();
         lastLength = recovery.checkpointLength();
     }

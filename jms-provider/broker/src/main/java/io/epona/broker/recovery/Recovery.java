@@ -35,8 +35,10 @@ import io.epona.broker.selector.GroupReader;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.store.CheckpointSink;
 import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.PackedEntries;
 import io.epona.broker.store.Producers;
+import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
@@ -59,6 +61,7 @@ public final class Recovery implements RecoveryHandler {
     private final BranchRecovery branches;
     private final PendingRecovery pending;
     private final Schedules schedules;
+    private final EffectsFormat format;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder messageAdded = new MessageAddedDecoder();
     private final MessageRelocatedDecoder messageRelocated = new MessageRelocatedDecoder();
@@ -96,6 +99,7 @@ public final class Recovery implements RecoveryHandler {
         producers = state.producers();
         publisher = state.publisher();
         schedules = state.schedules();
+        format = state.effects().format();
         pending = new PendingRecovery(state.large(), publisher);
         branches = new BranchRecovery(state.branches(), state.stores().memory(), publisher, pending);
     }
@@ -125,6 +129,7 @@ public final class Recovery implements RecoveryHandler {
 
     /** Whatever is wrong with an effect, the operator hears which one it is, and the broker does not start without it. */
     private void understand(int type, DirectBuffer buffer, int offset, long position) {
+        UnsupportedFormatException.check(header.wrap(buffer, offset).version());
         try {
             apply(type, buffer, offset, position);
         } catch (RuntimeException e) {
@@ -198,6 +203,7 @@ public final class Recovery implements RecoveryHandler {
     private void applyOther(int type, DirectBuffer buffer, int offset, long position) {
         // How far a node of a cluster has followed says nothing of the broker.
         boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
+                || format.apply(type, buffer, offset, position)
                 || schedules.apply(type, buffer, offset, position)
                 || branches.apply(type, buffer, offset, position)
                 || pending.apply(type, buffer, offset, position, this::queue);

@@ -5,6 +5,7 @@ import io.epona.broker.effects.BatchAgreedEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.store.EffectSink;
+import io.epona.broker.store.EffectsFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -21,11 +22,13 @@ final class AgreedRecord {
 
     /** Writes one; where it is. */
     long write(EffectSink sink, Place place, long logPosition) {
-        MutableDirectBuffer buffer = sink.claim(TYPE, BatchAgreedEncoder.SCHEMA_VERSION, LENGTH);
+        MutableDirectBuffer buffer = sink.claim(TYPE, EffectsFormat.BASELINE, LENGTH);
         encoder.wrapAndApplyHeader(buffer, sink.claimOffset(), headerEncoder)
                 .term(place.term())
                 .sequence(place.sequence())
                 .logPosition(logPosition);
+        // Every release reads this record, and a resync copies it to nodes of any of them.
+        headerEncoder.version(EffectsFormat.BASELINE);
         return sink.commit(true);
     }
 

@@ -86,6 +86,9 @@ public interface Agreement extends AutoCloseable {
         /** They need not be kept any more; whether they were until now. */
         boolean releaseFiles();
 
+        /** Every member has just advertised this effects version or a higher one. Any thread. */
+        void onCommonEffectsVersion(int version);
+
         /** This node leads no more, or cannot know that it does. The next term may be long in coming. */
         void onDeposed();
 

@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.broker.store.EffectsFormat;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
@@ -51,6 +52,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
 
     private long snapshotLogPosition;
     private long syncedLogPosition;
+    private volatile int commonEffectsVersion = EffectsFormat.BASELINE;
     private final ClusterClock clock;
 
     public Replica(Agreement agreement) {
@@ -150,6 +152,22 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         return clock;
     }
 
+    /** The highest effects version that all members have advertised since this node was elected. Never blocks. */
+    public int commonEffectsVersion() {
+        return commonEffectsVersion;
+    }
+
+    @Override
+    public synchronized void onCommonEffectsVersion(int version) {
+        if (version != commonEffectsVersion) {
+            commonEffectsVersion = version;
+            if (leading != null) {
+                // An idle broker needs a duty cycle to notice.
+                broker.onDurable(leading.durablePosition());
+            }
+        }
+    }
+
     /** The last batch that this node has. */
     public synchronized Place place() {
         return place;
@@ -164,6 +182,8 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     public synchronized void onTerm(long term, boolean isLeader) {
         LOGGER.info("term begins: term={} leads={}", term, isLeader);
         onDeposed();
+        // A member may have been downgraded since this node last led.
+        commonEffectsVersion = EffectsFormat.BASELINE;
         if (isLeader && awaitLife()) {
             clock.takeOver();
             electedTerm = term;

@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.broker.store.JournalSink;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -111,7 +112,7 @@ final class ReplicatedJournal implements Journal {
     private void propose() {
         Place place = new Place(term, ++sequence);
         byte[] content = batch.take(clock.time(), dropped);
-        progress.complete(new LocalFiles(files), place, logPosition);
+        progress.complete(new JournalSink(files), place, logPosition);
         sealedPosition = files.seal();
         proposed.add(new Sealed(place.sequence(), sealedPosition));
         agreement.propose(place, content);

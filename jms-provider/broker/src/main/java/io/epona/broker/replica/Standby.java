@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.broker.store.JournalSink;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
@@ -80,7 +81,7 @@ final class Standby {
             files.read(files.commit(batch.endsGroup()), view);
             broker.onRecord(view);
         }
-        progress.complete(new LocalFiles(files), place, logPosition);
+        progress.complete(new JournalSink(files), place, logPosition);
         files.flush(DurabilityLevel.OS);
         // The leader has copied what is needed of it to the end of the log.
         long unneeded = holders > 0 ? -1 : progress.marks().takeUpTo(batch.dropped());

@@ -38,7 +38,8 @@ public final class EffectWriter {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int MAX_NUMBERS = 4096;
 
-    private EffectSink sink;
+    private final EffectsFormat format;
+    private VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MessageAddedEncoder messageAdded = new MessageAddedEncoder();
     private final MessageRelocatedEncoder messageRelocated = new MessageRelocatedEncoder();
@@ -69,8 +70,19 @@ public final class EffectWriter {
 
     /** @param usualLevel that effects need, unless said otherwise */
     public EffectWriter(Durability usualLevel) {
+        this(usualLevel, new EffectsFormat());
+    }
+
+    /** A writer that shares the active version with another one. */
+    public EffectWriter(Durability usualLevel, EffectsFormat format) {
         this.usualLevel = usualLevel;
+        this.format = format;
         terms = new EffectTerms(this, null, usualLevel);
+    }
+
+    /** Which version of the schema may be written. */
+    public EffectsFormat format() {
+        return format;
     }
 
     /** The effects need this level until the terms are closed. */
@@ -127,27 +139,12 @@ public final class EffectWriter {
 
     /** Writes to this journal from now on; called once, after recovery. */
     public void open(Journal openedJournal) {
-        sink = new EffectSink() {
-            @Override
-            public MutableDirectBuffer claim(int type, int version, int length) {
-                return openedJournal.claim(type, version, length);
-            }
-
-            @Override
-            public int claimOffset() {
-                return openedJournal.claimOffset();
-            }
-
-            @Override
-            public long commit(boolean endsGroup) {
-                return openedJournal.commit(endsGroup);
-            }
-        };
+        sink = new VersionedSink(new JournalSink(openedJournal), format);
     }
 
     /** Writes to a checkpoint. */
     public void open(CheckpointSink checkpoint) {
-        sink = checkpoint;
+        sink = new VersionedSink(checkpoint, format);
     }
 
     /** Who sent a message, and with which sequence: 0 for none. */
@@ -491,7 +488,7 @@ public final class EffectWriter {
     }
 
     MutableDirectBuffer claim(int type, int length) {
-        return sink.claim(type, MessageAddedEncoder.SCHEMA_VERSION, length);
+        return sink.claim(type, length);
     }
 
     /** Where the bytes of an encoded message are. */

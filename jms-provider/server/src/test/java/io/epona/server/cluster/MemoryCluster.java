@@ -3,6 +3,7 @@ package io.epona.server.cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchOrder;
 import io.epona.broker.replica.Place;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +32,7 @@ public final class MemoryCluster {
     private final Random random;
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Map<Integer, EpochClock> clocks = new ConcurrentHashMap<>();
+    private volatile int commonEffectsVersion = EffectsFormat.SUPPORTED;
     private long term;
     private int leader = NOBODY;
     private int deaf = NOBODY;
@@ -54,6 +56,16 @@ public final class MemoryCluster {
     /** What the machine of a node takes for the time of day from now on. */
     void setClock(int node, EpochClock clock) {
         clocks.put(node, clock);
+    }
+
+    /** The highest effects version that all nodes advertise from now on. */
+    void advertise(int version) {
+        List<Node> all;
+        synchronized (this) {
+            commonEffectsVersion = version;
+            all = List.copyOf(nodes.values());
+        }
+        all.stream().filter(node -> node.member != null).forEach(node -> node.member.onCommonEffectsVersion(version));
     }
 
     /** How many bytes were agreed on. */
@@ -163,6 +175,7 @@ public final class MemoryCluster {
                     if (entry.place() == null) {
                         order.onTerm(entry.term());
                         member.onTerm(entry.term(), entry.leader() == number && isCurrent(entry.term()));
+                        member.onCommonEffectsVersion(commonEffectsVersion);
                     } else {
                         buffer.wrap(entry.bytes());
                         if (order.accept(

@@ -1,11 +1,10 @@
-package io.epona.broker.replica;
+package io.epona.broker.store;
 
-import io.epona.broker.store.EffectSink;
 import io.epona.journal.Journal;
 import org.agrona.MutableDirectBuffer;
 
-/** Writes records to this node's journal alone. */
-record LocalFiles(Journal journal) implements EffectSink {
+/** Writes effects to a journal. */
+public record JournalSink(Journal journal) implements EffectSink {
     @Override
     public MutableDirectBuffer claim(int type, int version, int length) {
         return journal.claim(type, version, length);
