@@ -393,6 +393,7 @@
                         <includes>
                             <include>src/main/java/**/*.java</include>
                             <include>src/test/java/**/*.java</include>
+                            <include>src/fixtures/java/**/*.java</include>
                         </includes>
                         <palantirJavaFormat>
                             <version>${palantir-java-format.version}</version>
@@ -432,6 +433,7 @@
                     </sourceDirectories>
                     <testSourceDirectories>
                         <testSourceDirectory>${project.basedir}/src/test/java</testSourceDirectory>
+                        <testSourceDirectory>${project.basedir}/src/fixtures/java</testSourceDirectory>
                     </testSourceDirectories>
                 </configuration>
                 <executions>

@@ -12,7 +12,7 @@
     <!-- A test shares its package, and so the package's documentation, with the code it tests. -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="JavadocPackage" />
-        <property name="files" value="[\\/]src[\\/]test[\\/]" />
+        <property name="files" value="[\\/]src[\\/](test|fixtures)[\\/]" />
     </module>
     <!-- Time is passed in, so that tests decide what it is: only the clocks themselves read the wall clock. -->
     <module name="SuppressionSingleFilter">

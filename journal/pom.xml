@@ -69,6 +69,18 @@
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
                 <executions>
+                    <!-- The simulated disk, which the tests of journal and broker share. -->
+                    <execution>
+                        <id>add-fixtures</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>${epona.root}/journal/src/fixtures/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>add-sbe-sources</id>
                         <goals>

@@ -8,6 +8,7 @@ import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.WriteBuffer;
 import io.epona.journal.timing.Durations;
 import io.epona.journal.timing.FlightRecording;
+import io.epona.journal.timing.Scheduling;
 import io.epona.journal.timing.SegmentChangeEvent;
 import io.epona.journal.timing.SyncEvent;
 import java.io.Closeable;
@@ -43,6 +44,7 @@ final class JournalWriter implements Runnable {
     private final SegmentPipeline pipeline;
     private final DurabilityListener listener;
     private final InstantSource clock;
+    private final Scheduling scheduling;
     private final BatchSealer sealer;
     private final long journalId;
 
@@ -81,7 +83,9 @@ final class JournalWriter implements Runnable {
             RecoveredLog log,
             SegmentPipeline pipeline,
             WriteBuffer first,
-            DurabilityListener listener) {
+            DurabilityListener listener,
+            Scheduling scheduling) {
+        this.scheduling = scheduling;
         this.pipeline = pipeline;
         this.listener = listener;
         clock = config.clock();
@@ -101,7 +105,22 @@ final class JournalWriter implements Runnable {
     }
 
     void start() {
-        thread.start();
+        if (scheduling.isThreaded()) {
+            thread.start();
+        }
+    }
+
+    /** Without a thread: writes the next batch; whether there was one. */
+    boolean poll() {
+        if (failure != null || !hasWork()) {
+            return false;
+        }
+        try {
+            writePublished();
+        } catch (IOException e) {
+            fail(e);
+        }
+        return true;
     }
 
     /** Wakes the thread if it waits for work. */
@@ -187,6 +206,9 @@ final class JournalWriter implements Runnable {
     void close() {
         isClosing = true;
         LockSupport.unpark(thread);
+        if (!scheduling.isThreaded()) {
+            run();
+        }
         boolean wasInterrupted = false;
         while (thread.isAlive()) {
             try {
@@ -265,7 +287,7 @@ final class JournalWriter implements Runnable {
 
     private void doWork(long target) throws IOException {
         SyncEvent event = FlightRecording.isOn() ? SyncEvent.begun() : null;
-        long startNs = System.nanoTime();
+        long startNs = scheduling.nanoTime();
         long start = durablePosition;
         boolean isSynced = isSyncDue(target);
         endsWithClaim &= writePosition == target;
@@ -281,7 +303,7 @@ final class JournalWriter implements Runnable {
                 writePosition = next.basePosition();
             }
         }
-        writtenNs = System.nanoTime();
+        writtenNs = scheduling.nanoTime();
         if (isSynced) {
             pipeline.awaitRetired();
             // A failed force is never retried: the kernel may have dropped the dirty pages, and a second force could
@@ -289,7 +311,7 @@ final class JournalWriter implements Runnable {
             file.force();
             pipeline.onSynced(target, target);
         }
-        long nowNs = System.nanoTime();
+        long nowNs = scheduling.nanoTime();
         durableNs = nowNs;
         durablePosition = target;
         measure(nowNs - startNs, isSynced);

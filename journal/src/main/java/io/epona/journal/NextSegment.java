@@ -87,14 +87,16 @@ final class NextSegment {
      * Writer: begins the segment, and waits for its file if need be. The header is written, not forced: until it is
      * durable, no record behind it is. A segment that begins with a record longer than the file makes the file longer,
      * and before it says so in its header: what kills the process in between leaves a file that has not begun.
+     *
+     * @param pipelineStep runs the pipeline while this waits for it; null if the pipeline has a thread
      */
-    DiskFile begin(SegmentHeader begun) throws IOException {
+    DiskFile begin(SegmentHeader begun, Runnable pipelineStep) throws IOException {
         DiskFile taken;
         long formerBase;
         int preparedLength;
         synchronized (this) {
             if (file == null) {
-                await();
+                await(pipelineStep);
             }
             if (begun.basePosition() != header.basePosition()) {
                 throw new IllegalStateException(
@@ -130,13 +132,17 @@ final class NextSegment {
         pool.name(null);
     }
 
-    private void await() throws IOException {
+    private void await(Runnable pipelineStep) throws IOException {
         isUrgent = true;
         hasGivenUp = false;
         wakePipeline.run();
         try {
             while (file == null && !hasGivenUp && !hasEnded) {
-                wait(TimeUnit.NANOSECONDS.toMillis(SegmentReserve.RETRY_NS));
+                if (pipelineStep == null) {
+                    wait(TimeUnit.NANOSECONDS.toMillis(SegmentReserve.RETRY_NS));
+                } else {
+                    pipelineStep.run();
+                }
             }
         } catch (InterruptedException e) {
             throw new IOException("interrupted while a segment was prepared: directory=" + disk, e);

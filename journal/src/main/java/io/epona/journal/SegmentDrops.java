@@ -5,6 +5,7 @@ import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SparePool;
+import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ final class SegmentDrops {
     private final JournalConfig config;
     private final SparePool pool;
     private final LongConsumer syncRequest;
+    private final Scheduling scheduling;
     private final ArrayDeque<Dropped> waiting = new ArrayDeque<>();
     /** The oldest of those that wait has lost its name, but a crash might still give it back. */
     private boolean isRenamed;
@@ -43,7 +45,8 @@ final class SegmentDrops {
     private long warnedBase = -1;
 
     /** @param syncRequest has the log synced up to a position */
-    SegmentDrops(Disk disk, JournalConfig config, SparePool pool, LongConsumer syncRequest) {
+    SegmentDrops(Disk disk, JournalConfig config, SparePool pool, LongConsumer syncRequest, Scheduling scheduling) {
+        this.scheduling = scheduling;
         this.disk = disk;
         this.config = config;
         this.pool = pool;
@@ -110,7 +113,7 @@ final class SegmentDrops {
 
     /** How long the oldest of those that wait may still do so. */
     private long patienceNs() {
-        return waiting.peek().droppedAtNs + PATIENCE_NS - System.nanoTime();
+        return waiting.peek().droppedAtNs + PATIENCE_NS - scheduling.nanoTime();
     }
 
     /** Once a segment, however often it is tried again. */
@@ -176,7 +179,7 @@ final class SegmentDrops {
      *
      * @param recordEnd where its records end
      * @param syncTarget how far the log must be synced first
-     * @param droppedAtNs when it was given up, by {@link System#nanoTime()}
+     * @param droppedAtNs when it was given up, by {@link Scheduling#nanoTime()}
      */
     record Dropped(long base, int length, long recordEnd, long syncTarget, long droppedAtNs) {}
 }

@@ -14,6 +14,7 @@ import io.epona.journal.segment.SegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.WriteBuffer;
 import io.epona.journal.timing.Durations;
+import io.epona.journal.timing.Scheduling;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,13 +44,20 @@ public final class SegmentJournal implements Journal {
     private final long journalId;
     private final long syncLatencyNs;
     private final Closeable lock;
+    private final Scheduling scheduling;
     private final Queue<CheckpointTask.Chunk> checkpointChunks = new ConcurrentLinkedQueue<>();
     private CheckpointTask checkpoint;
     private boolean isClosed;
 
     private SegmentJournal(
-            JournalConfig config, Disk disk, RecoveredLog log, Closeable lock, DurabilityListener listener) {
+            JournalConfig config,
+            Disk disk,
+            RecoveredLog log,
+            Closeable lock,
+            DurabilityListener listener,
+            Scheduling scheduling) {
         this.config = config;
+        this.scheduling = scheduling;
         this.disk = disk;
         this.lock = lock;
         journalId = log.newest().journalId();
@@ -65,8 +73,8 @@ public final class SegmentJournal implements Journal {
         appender = new RecordAppender(config, hotTail, catalog, log.endPosition());
         reader = new RecordReader(catalog, config.readCacheLength(), journalId);
         syncLatencyNs = new SyncProbe(disk).run(config.level());
-        pipeline = new SegmentPipeline(disk, config, log);
-        writer = new JournalWriter(config, log, pipeline, hotTail.newest(), listener);
+        pipeline = new SegmentPipeline(disk, config, log, scheduling);
+        writer = new JournalWriter(config, log, pipeline, hotTail.newest(), listener, scheduling);
         pipeline.start(writer::wake);
         writer.start();
     }
@@ -86,7 +94,7 @@ public final class SegmentJournal implements Journal {
     public static SegmentJournal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
         DirectoryLock lock = lock(config.directory());
-        return open(config, new DirectoryDisk(config.directory()), lock, onRecovered, listener);
+        return open(config, new DirectoryDisk(config.directory()), lock, onRecovered, listener, Scheduling.THREADED);
     }
 
     private static DirectoryLock lock(Path directory) throws JournalOpenException {
@@ -113,12 +121,17 @@ public final class SegmentJournal implements Journal {
 
     /** Opens over any disk; closes the lock when the journal is closed or cannot be opened. */
     static SegmentJournal open(
-            JournalConfig config, Disk disk, Closeable lock, RecoveryHandler onRecovered, DurabilityListener listener)
+            JournalConfig config,
+            Disk disk,
+            Closeable lock,
+            RecoveryHandler onRecovered,
+            DurabilityListener listener,
+            Scheduling scheduling)
             throws JournalOpenException {
         boolean isOpen = false;
         try {
             RecoveredLog log = new Recovery(disk, config, onRecovered).run();
-            SegmentJournal journal = new SegmentJournal(config, disk, log, lock, listener);
+            SegmentJournal journal = new SegmentJournal(config, disk, log, lock, listener, scheduling);
             isOpen = true;
             return journal;
         } catch (IOException | UncheckedIOException e) {
@@ -259,14 +272,14 @@ public final class SegmentJournal implements Journal {
         return syncLatencyNs;
     }
 
-    /** How many files are ready to become segments. */
-    int spareCount() {
-        return pipeline.spareCount();
+    /** For tests. */
+    SegmentPipeline pipeline() {
+        return pipeline;
     }
 
-    /** For tests: how many of them were segments before. */
-    int recycledSpareCount() {
-        return pipeline.recycledSpareCount();
+    /** For tests. */
+    JournalWriter writer() {
+        return writer;
     }
 
     @Override
@@ -339,7 +352,7 @@ public final class SegmentJournal implements Journal {
         checkUsable();
         int count = catalog.countBefore(position);
         List<SegmentDrops.Dropped> dropped = new ArrayList<>(count);
-        long nowNs = System.nanoTime();
+        long nowNs = scheduling.nanoTime();
         for (int i = 0; i < count; i++) {
             if (catalog.liveLength(i) != 0) {
                 throw new IllegalStateException("segment is retained: segment="

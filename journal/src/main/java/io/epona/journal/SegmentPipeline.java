@@ -6,6 +6,7 @@ import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SparePool;
+import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -42,6 +43,7 @@ final class SegmentPipeline {
     private static final long SETTLED = Long.MAX_VALUE;
 
     private final Disk disk;
+    private final Scheduling scheduling;
     private final Thread thread = new Thread(this::run, "epona-journal-pipeline");
     private final LinkedBlockingDeque<Runnable> tasks = new LinkedBlockingDeque<>();
     private final SparePool pool;
@@ -86,22 +88,34 @@ final class SegmentPipeline {
     private record Retired(DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
 
     /** @param log as recovery has left it, which is synced */
-    SegmentPipeline(Disk disk, JournalConfig config, RecoveredLog log) {
+    SegmentPipeline(Disk disk, JournalConfig config, RecoveredLog log, Scheduling scheduling) {
         this.disk = disk;
+        this.scheduling = scheduling;
         syncedPosition = log.endPosition();
         syncedGroupsPosition = syncedPosition;
         pool = new SparePool(log.spares());
-        reserve = new SegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft());
+        reserve = new SegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
         next = new NextSegment(disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
-        drops = new SegmentDrops(disk, config, pool, this::requestSync);
-        busyAtNs = System.nanoTime() - BUSY_NS;
+        drops = new SegmentDrops(disk, config, pool, this::requestSync, scheduling);
+        busyAtNs = scheduling.nanoTime() - BUSY_NS;
         thread.setDaemon(true);
     }
 
     /** @param onSyncRequested wakes the writer */
     void start(Runnable onSyncRequested) {
         syncRequested = onSyncRequested;
-        thread.start();
+        if (scheduling.isThreaded()) {
+            thread.start();
+        }
+    }
+
+    /** Without a thread: does one step; whether another is due at once. */
+    boolean poll() {
+        Runnable task = tasks.poll();
+        if (task != null) {
+            task.run();
+        }
+        return step() == 0;
     }
 
     boolean isFull() {
@@ -285,7 +299,7 @@ final class SegmentPipeline {
 
     /** Whether the disk should be left to others. */
     private boolean isBusy() {
-        return next.urgent() == null && System.nanoTime() - busyAtNs < BUSY_NS;
+        return next.urgent() == null && scheduling.nanoTime() - busyAtNs < BUSY_NS;
     }
 
     private long prepareNext() {
@@ -313,7 +327,7 @@ final class SegmentPipeline {
 
     /** Writer: begins the next segment. Its header is written, and durable once the file is forced. */
     DiskFile begin(SegmentHeader header) throws IOException {
-        DiskFile file = next.begin(header);
+        DiskFile file = next.begin(header, scheduling.isThreaded() ? null : this::poll);
         unsettledBase = header.basePosition();
         return file;
     }
@@ -417,6 +431,9 @@ final class SegmentPipeline {
     }
 
     private void await(CompletableFuture<Void> done) throws IOException {
+        while (!scheduling.isThreaded() && !done.isDone()) {
+            poll();
+        }
         try {
             done.get();
         } catch (ExecutionException e) {
@@ -439,6 +456,9 @@ final class SegmentPipeline {
     private void end(State last) {
         state = last;
         tasks.add(() -> {});
+        if (!scheduling.isThreaded()) {
+            run();
+        }
         boolean wasInterrupted = false;
         while (thread.isAlive()) {
             try {

@@ -187,7 +187,7 @@ class CheckpointTest {
     @Test
     void shouldOutliveACheckpointThatFindsNoRoom() throws Exception {
         try (TestJournal test = writeJournal(10)) {
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             byte[] former = disk.content(CheckpointFormat.FILE);
             disk.limitTo(0);
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.RecoveredLog;
+import io.epona.journal.timing.Scheduling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -37,7 +38,7 @@ class CrashPointTest {
         JournalConfig config =
                 TestJournal.config().level(level).spareSegments(1).build();
         disk.beforeEachChange(this::crash);
-        journal = SegmentJournal.open(config, disk, () -> {}, store, new TestJournal());
+        journal = SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), Scheduling.THREADED);
         store.attach(journal);
 
         for (int cycle = 0; cycle < 40; cycle++) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class FailureTest {
     private TestJournal openWithOneDurableGroup() throws Exception {
         TestJournal journal = TestJournal.open(disk);
         // Spare segments are being prepared: they must not be the one to meet the error.
-        await(() -> journal.journal().spareCount() == SegmentReserve.COUNT, "spare segments");
+        await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "spare segments");
         journal.appendGroup(100);
         journal.flushAndAwait();
         return journal;
@@ -207,8 +208,8 @@ class FailureTest {
                 hasFailed[0] = cause.getCause() == thrown;
             }
         };
-        SegmentJournal journal =
-                SegmentJournal.open(TestJournal.config().build(), disk, () -> {}, view -> {}, listener);
+        SegmentJournal journal = SegmentJournal.open(
+                TestJournal.config().build(), disk, () -> {}, view -> {}, listener, Scheduling.THREADED);
         journal.claim(1, 0, 0);
         journal.commit(true);
         journal.flush(DurabilityLevel.FSYNC);

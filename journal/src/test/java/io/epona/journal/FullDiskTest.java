@@ -18,7 +18,7 @@ class FullDiskTest {
     private TestJournal openWithRoomFor(int segments) throws Exception {
         disk.limitTo((long) segments * SEGMENT_LENGTH + SEGMENT_LENGTH / 2);
         TestJournal test = TestJournal.open(disk);
-        await(() -> test.journal().spareCount() == Math.min(SegmentReserve.COUNT, segments - 1), "reserve");
+        await(() -> test.journal().pipeline().spareCount() == Math.min(SegmentReserve.COUNT, segments - 1), "reserve");
         return test;
     }
 
@@ -42,7 +42,7 @@ class FullDiskTest {
 
             test.journal().dropBefore(2 * SEGMENT_LENGTH);
 
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "spares from what was dropped");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "spares from what was dropped");
             appendSegment(test);
             appendSegment(test);
             assertNull(test.heardFailure);
@@ -79,7 +79,7 @@ class FullDiskTest {
     void shouldNotCallADiskFullThatHasRoomForOneMore() throws Exception {
         disk.limitTo(4L * SEGMENT_LENGTH + SEGMENT_LENGTH / 8);
         try (TestJournal test = TestJournal.open(disk)) {
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             assertFalse(test.journal().isFull());
         }
     }
@@ -92,7 +92,7 @@ class FullDiskTest {
         disk.limitTo(0);
         try (TestJournal test = TestJournal.open(disk)) {
             assertTrue(test.journal().isFull());
-            assertTrue(test.journal().spareCount() >= 1);
+            assertTrue(test.journal().pipeline().spareCount() >= 1);
             appendSegment(test);
         }
     }

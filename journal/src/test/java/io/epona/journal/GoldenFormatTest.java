@@ -31,9 +31,9 @@ class GoldenFormatTest {
             test.appendGroup(40_000);
             test.appendGroup(40_000);
             test.flushAndAwait();
-            Await.await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            Await.await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             test.journal().dropBefore(SEGMENT_LENGTH);
-            Await.await(() -> test.journal().recycledSpareCount() == 1, "spare");
+            Await.await(() -> test.journal().pipeline().recycledSpareCount() == 1, "spare");
             for (int segment = 2; segment <= 3; segment++) {
                 String next = SegmentHeader.fileName(segment * SEGMENT_LENGTH);
                 Await.await(() -> disk.list().contains(next), "next segment");

@@ -14,7 +14,7 @@ class LevelTest {
 
     private TestJournal open() throws Exception {
         TestJournal test = TestJournal.open(disk);
-        await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+        await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
         return test;
     }
 

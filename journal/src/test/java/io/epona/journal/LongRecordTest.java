@@ -83,7 +83,7 @@ class LongRecordTest {
             journal.appendGroup(ROOM);
             journal.flushAndAwait();
             journal.journal().dropBefore(Long.MAX_VALUE);
-            await(() -> journal.journal().recycledSpareCount() > 0, "a spare of the usual length");
+            await(() -> journal.journal().pipeline().recycledSpareCount() > 0, "a spare of the usual length");
         }
 
         assertTrue(disk.list().stream()
@@ -115,7 +115,7 @@ class LongRecordTest {
     @Test
     void shouldSayWhetherALongRecordFindsRoom() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
-            await(() -> journal.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             disk.limitTo(Long.MAX_VALUE - disk.usableSpace() + 5L * SEGMENT_LENGTH);
             assertTrue(journal.journal().hasRoomFor(ROOM));
             assertTrue(journal.journal().hasRoomFor(3 * SEGMENT_LENGTH));

@@ -3,6 +3,7 @@ package io.epona.journal;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.epona.journal.segment.CheckpointFormat;
+import io.epona.journal.timing.Scheduling;
 import java.util.Random;
 
 /** Drives a {@link ModelStore} with random steps, and crashes and recovers it over and over. */
@@ -114,7 +115,8 @@ final class ModelRun {
                 .hotTailLength(random.nextInt(3) * 16 * 1024)
                 .spareSegments(random.nextInt(4))
                 .build();
-        SegmentJournal opened = SegmentJournal.open(config, disk, () -> {}, store, new TestJournal());
+        SegmentJournal opened =
+                SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), Scheduling.THREADED);
         history.verify(opened.appendPosition(), confirmedPosition, store.values);
         history.reset(opened.appendPosition(), store.values);
         // What was recovered was synced before it was handed on.
@@ -193,6 +195,6 @@ final class ModelRun {
         if (journal.appendPosition() != before) {
             history.add(journal.appendPosition(), store.values);
         }
-        totals.recycled = Math.max(totals.recycled, journal.spareCount());
+        totals.recycled = Math.max(totals.recycled, journal.pipeline().spareCount());
     }
 }

@@ -31,7 +31,7 @@ class NextSegmentTest {
     private TestJournal open(DurabilityLevel level) throws Exception {
         TestJournal test =
                 TestJournal.open(disk, TestJournal.config().level(level).build());
-        await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+        await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
         return test;
     }
 
@@ -161,7 +161,7 @@ class NextSegmentTest {
         assertFalse(left.list().contains(SECOND));
         assertFalse(left.list().stream().anyMatch(name -> name.endsWith(".set-aside")));
         try (TestJournal test = TestJournal.open(left)) {
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             await(() -> !left.list().contains(SegmentReserve.PREPARED_FILE), "file filled again");
             assertEquals(killed.appended, test.recovered);
         }
@@ -174,7 +174,7 @@ class NextSegmentTest {
         SimulatedDisk left = disk;
         for (int i = 0; i < 5; i++) {
             TestJournal test = TestJournal.open(left);
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             await(test.journal()::isFull, "full");
             SimulatedDisk killed = left.copy();
             killed.limitTo(room);
@@ -210,7 +210,7 @@ class NextSegmentTest {
             }
             test.flushAndAwait();
             test.journal().dropBefore(2 * SEGMENT_LENGTH);
-            await(() -> test.journal().recycledSpareCount() == 2, "recycled spares");
+            await(() -> test.journal().pipeline().recycledSpareCount() == 2, "recycled spares");
             test.appendGroup(60_000);
             test.flushAndAwait();
             await(() -> disk.list().contains(SegmentHeader.fileName(5 * SEGMENT_LENGTH)), "next segment");

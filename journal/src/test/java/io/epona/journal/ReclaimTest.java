@@ -143,11 +143,11 @@ class ReclaimTest {
         try (TestJournal test = TestJournal.open(disk, config)) {
             appendSegments(test, 5);
             test.flushAndAwait();
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             test.journal().dropBefore(4 * SEGMENT_LENGTH);
             await(() -> !exists(3 * SEGMENT_LENGTH), "drop");
-            await(() -> test.journal().recycledSpareCount() == spareSegments, "recycled spares");
-            await(() -> test.journal().spareCount() == expected, "spares");
+            await(() -> test.journal().pipeline().recycledSpareCount() == spareSegments, "recycled spares");
+            await(() -> test.journal().pipeline().spareCount() == expected, "spares");
         }
         assertEquals(
                 expected, disk.list().stream().filter(SparePool::isFileName).count());
@@ -268,7 +268,7 @@ class ReclaimTest {
         try (TestJournal test = TestJournal.open(disk)) {
             appendSegments(test, 3);
             test.flushAndAwait();
-            await(() -> test.journal().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             if (isDirectoryChange) {
                 disk.failNextDirectoryChange(new IOException("Input/output error"));
             } else {

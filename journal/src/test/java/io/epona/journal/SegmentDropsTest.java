@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SparePool;
+import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +21,8 @@ class SegmentDropsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SparePool pool = new SparePool(List.of());
-    private final SegmentDrops drops =
-            new SegmentDrops(disk, TestJournal.config().spareSegments(1).build(), pool, position -> {});
+    private final SegmentDrops drops = new SegmentDrops(
+            disk, TestJournal.config().spareSegments(1).build(), pool, position -> {}, Scheduling.THREADED);
 
     @BeforeEach
     void drop() throws IOException {
@@ -65,8 +66,8 @@ class SegmentDropsTest {
 
     @Test
     void shouldDeleteWhatHasWaitedInVain() throws IOException {
-        SegmentDrops late =
-                new SegmentDrops(disk, TestJournal.config().spareSegments(0).build(), pool, position -> {});
+        SegmentDrops late = new SegmentDrops(
+                disk, TestJournal.config().spareSegments(0).build(), pool, position -> {}, Scheduling.THREADED);
         late.add(new SegmentDrops.Dropped(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
 

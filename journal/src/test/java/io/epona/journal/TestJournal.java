@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.journal.disk.Disk;
 import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.timing.Scheduling;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
 
     static TestJournal open(Disk disk, JournalConfig config) throws JournalOpenException {
         TestJournal test = new TestJournal();
-        test.journal = SegmentJournal.open(config, disk, () -> {}, view -> test.recovered.add(Entry.of(view)), test);
+        test.journal = SegmentJournal.open(
+                config, disk, () -> {}, view -> test.recovered.add(Entry.of(view)), test, Scheduling.THREADED);
         return test;
     }
 

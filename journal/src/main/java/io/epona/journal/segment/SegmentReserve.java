@@ -2,6 +2,7 @@ package io.epona.journal.segment;
 
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -43,12 +44,13 @@ public final class SegmentReserve {
     private final Disk disk;
     private final int segmentLength;
     private final SparePool pool;
+    private final Scheduling scheduling;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
     private DiskFile filling;
     private int filledLength;
     private boolean isComplete;
     /** When a spare was last found missing; at first nothing is waited for. */
-    private long incompleteAtNs = System.nanoTime() - PATIENCE_NS;
+    private long incompleteAtNs;
 
     /** There is a whole file that has to be filled again. */
     private boolean isWholeFileLeft;
@@ -57,7 +59,10 @@ public final class SegmentReserve {
     private volatile boolean isFull;
 
     /** @param isWholeFileLeft whether recovery has left {@link #PREPARED_FILE}, as long as a segment */
-    public SegmentReserve(Disk disk, int segmentLength, SparePool pool, boolean isWholeFileLeft) {
+    public SegmentReserve(
+            Disk disk, int segmentLength, SparePool pool, boolean isWholeFileLeft, Scheduling scheduling) {
+        this.scheduling = scheduling;
+        incompleteAtNs = scheduling.nanoTime() - PATIENCE_NS;
         this.isWholeFileLeft = isWholeFileLeft;
         this.disk = disk;
         this.segmentLength = segmentLength;
@@ -136,7 +141,7 @@ public final class SegmentReserve {
         int count = pool.count();
         isComplete = count >= COUNT;
         if (wasComplete && !isComplete) {
-            incompleteAtNs = System.nanoTime();
+            incompleteAtNs = scheduling.nanoTime();
         }
         setFull(count <= COUNT && !hasRoom(1));
         if (isFull && !isWholeFileLeft) {
@@ -146,7 +151,7 @@ public final class SegmentReserve {
         if (isComplete) {
             return isFull ? RETRY_NS : NOTHING_TO_DO;
         }
-        return count == 0 ? 0 : Math.max(0, incompleteAtNs + PATIENCE_NS - System.nanoTime());
+        return count == 0 ? 0 : Math.max(0, incompleteAtNs + PATIENCE_NS - scheduling.nanoTime());
     }
 
     /** There are quotas and reserved blocks that the usable space does not tell of. */

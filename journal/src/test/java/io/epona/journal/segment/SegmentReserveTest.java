@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.SimulatedDisk;
 import io.epona.journal.TestJournal;
+import io.epona.journal.timing.Scheduling;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class SegmentReserveTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SparePool pool = new SparePool(List.of());
-    private final SegmentReserve reserve = new SegmentReserve(disk, TestJournal.SEGMENT_LENGTH, pool, false);
+    private final SegmentReserve reserve =
+            new SegmentReserve(disk, TestJournal.SEGMENT_LENGTH, pool, false, Scheduling.THREADED);
 
     private void fill() {
         while (reserve.step(false) == 0) {}
