@@ -198,18 +198,19 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
 
     @Override
     public void boundsCheck(int index, int length) {
-        checkRange(index, length, capacity);
+        if ((index | length) < 0 || index > capacity - length) {
+            throw outOfBounds(index, length);
+        }
     }
 
     private static void checkRange(int index, int length, int capacity) {
         if ((index | length) < 0 || index > capacity - length) {
-            throw outOfBounds(index, length, capacity);
+            throw new IndexOutOfBoundsException(BufferBoundsException.describe(index, length, capacity));
         }
     }
 
-    private static IndexOutOfBoundsException outOfBounds(int index, int length, int capacity) {
-        return new IndexOutOfBoundsException(
-                "range is outside the buffer: index=" + index + " length=" + length + " capacity=" + capacity);
+    private BufferBoundsException outOfBounds(int index, int length) {
+        return new BufferBoundsException(this, index, length);
     }
 
     private void ensure(int index, int length) {
@@ -221,7 +222,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     private void grow(int index, int length) {
         long limit = (long) index + length;
         if (!isGrowable || (index | length) < 0 || limit > MAX_CAPACITY) {
-            throw outOfBounds(index, length, capacity);
+            throw outOfBounds(index, length);
         }
         int newCapacity = (int) Math.min(MAX_CAPACITY, Math.max(limit, capacity * 2L));
         point(Arrays.copyOf(array, newCapacity), null, 0, newCapacity);

@@ -16,6 +16,8 @@ public final class LogWatch {
     private static final List<String> FAILURES = List.of(
             // Epona's internal waits.
             "wait timed out:",
+            // An exception that failed one request, of a client or over HTTP.
+            "request failed:",
             // Netty's event loops catch what their tasks throw.
             "A task raised an exception",
             // A child JVM's default handler.

@@ -89,6 +89,8 @@ public enum ErrorCode {
     INVALID_MESSAGE(5004),
     /** The waiting thread was interrupted. */
     INTERRUPTED(5005),
+    /** A bug in the broker failed a request before it had changed anything. */
+    INTERNAL_ERROR(5006),
 
     /** The user does not exist, or the password is wrong. */
     AUTHENTICATION_FAILED(6001),

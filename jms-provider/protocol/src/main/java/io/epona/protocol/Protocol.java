@@ -42,8 +42,10 @@ public final class Protocol {
     public static final int MAX_FRAME_LENGTH = MAX_MESSAGE_LENGTH + 64 * 1024;
     /** No name of a destination, a subscription or a client is longer, in bytes of UTF-8. */
     public static final int MAX_NAME_LENGTH = 1024;
+    /** The capacity of a {@code shortText} field, in bytes of UTF-8. */
+    public static final int MAX_TEXT_LENGTH = 65_534;
     /** No selector is longer, in bytes of UTF-8. */
-    public static final int MAX_SELECTOR_LENGTH = 65_534;
+    public static final int MAX_SELECTOR_LENGTH = MAX_TEXT_LENGTH;
     /** No group in a frame has more entries; nor has a consumer more in flight if its client can name that in one frame only. */
     public static final int MAX_GROUP_COUNT = 65_534;
     /** No consumer has more messages in flight: received and not settled, or sent ahead to it. */

@@ -114,6 +114,10 @@ public final class Administration implements RequestHandler {
         }
     }
 
+    private void require(Connection connection, Right right, Scope scope) throws RefusedException {
+        answers.containment().check(connection, () -> connection.permissions().require(right, scope));
+    }
+
     private void list(Connection connection, ListDestinationsDecoder frame) {
         long request = frame.request();
         DestinationListing.Query query = new DestinationListing.Query(
@@ -122,7 +126,7 @@ public final class Administration implements RequestHandler {
                 frame.maxRows(),
                 frame.afterName(),
                 frame.pattern());
-        attempt(connection, request, () -> {
+        answers.readOnly(connection, request, () -> {
             Permissions permissions = connection.permissions();
             if (!access.hasRights()) {
                 permissions.require(Right.ADMINISTER, Scope.BROKER);
@@ -138,7 +142,7 @@ public final class Administration implements RequestHandler {
         int limit = frame.maxRows();
         String topic = frame.topic();
         SubscriptionKey after = new SubscriptionKey(frame.afterClientId(), frame.afterName());
-        attempt(connection, request, () -> {
+        answers.readOnly(connection, request, () -> {
             connection.permissions().require(Right.ADMINISTER, Scope.topic(topic));
             frames.listed(connection.peer(), request, listing.subscriptions(requireTopic(topic), limit, after), limit);
         });
@@ -161,7 +165,7 @@ public final class Administration implements RequestHandler {
         DestinationKind kind = KnownValue.of(frame::kind, DestinationKind.NULL_VAL);
         String name = frame.name();
         attempt(connection, request, () -> {
-            connection.permissions().require(Right.CREATE, scope(kind, name));
+            require(connection, Right.CREATE, scope(kind, name));
             create(connection, kind, name);
             answers.doneWhenDurable(connection, request);
         });
@@ -201,10 +205,11 @@ public final class Administration implements RequestHandler {
         }
         String name = frame.name();
         attempt(connection, request, () -> {
-            connection.permissions().require(Right.ADMINISTER, scope(kind, name));
-            DestinationProperties properties = changed(kind, name, changes);
+            require(connection, Right.ADMINISTER, scope(kind, name));
+            DestinationProperties properties =
+                    answers.containment().get(connection, () -> changed(kind, name, changes));
             if (isToBeCreated) {
-                connection.permissions().require(Right.CREATE, scope(kind, name));
+                require(connection, Right.CREATE, scope(kind, name));
                 create(connection, kind, name);
             }
             if (kind == DestinationKind.TOPIC) {
@@ -242,7 +247,7 @@ public final class Administration implements RequestHandler {
         boolean isForced = frame.force() != 0;
         String name = frame.name();
         attempt(connection, request, () -> {
-            connection.permissions().require(Right.ADMINISTER, scope(kind, name));
+            require(connection, Right.ADMINISTER, scope(kind, name));
             long count = kind == DestinationKind.TOPIC
                     ? deletion.deleteTopic(requireTopic(name), isForced)
                     : deletion.deleteQueue(sweeps.requireQueue(name), isForced);
@@ -255,7 +260,7 @@ public final class Administration implements RequestHandler {
         long request = frame.request();
         String id = frame.connection();
         attempt(connection, request, () -> {
-            connection.permissions().require(Right.ADMINISTER, Scope.BROKER);
+            require(connection, Right.ADMINISTER, Scope.BROKER);
             connections.close(id);
             connection.permissions().note("disconnected", "connection", id);
             answers.done(connection, request);
@@ -302,9 +307,9 @@ public final class Administration implements RequestHandler {
     }
 
     private void sweep(Connection connection, MessageSweeps.Sweep sweep) throws RefusedException {
-        connection.permissions().require(Right.ADMINISTER, Scope.queue(sweep.queue()));
+        require(connection, Right.ADMINISTER, Scope.queue(sweep.queue()));
         if (sweep.target() != null) {
-            connection.permissions().require(Right.ADMINISTER, Scope.queue(sweep.target()));
+            require(connection, Right.ADMINISTER, Scope.queue(sweep.target()));
         }
         sweeps.sweep(connection, sweep);
     }
@@ -312,7 +317,7 @@ public final class Administration implements RequestHandler {
     private void reload(Connection connection, long request) {
         int generation = connection.generation();
         attempt(connection, request, () -> {
-            connection.permissions().require(Right.ADMINISTER, Scope.BROKER);
+            require(connection, Right.ADMINISTER, Scope.BROKER);
             access.reload(problem -> loop.schedule(0, () -> {
                 connection.permissions().note(problem == null ? "reloaded" : "not reloaded");
                 if (connection.generation() == generation) {

@@ -83,7 +83,7 @@ public final class Beginnings implements RequestHandler {
         long after = frame.afterMessage();
         String destination = frame.destination();
         String id = frame.messageId();
-        try {
+        answers.readOnly(connection, request, () -> {
             requireRight(connection, kind, destination);
             if (!isDurable) {
                 throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
@@ -91,9 +91,7 @@ public final class Beginnings implements RequestHandler {
             byte[] name = destination.getBytes(StandardCharsets.UTF_8);
             // What was sent before the question counts.
             answers.whenDurable(new Search(connection, request, kind, name, id, Math.max(1, after))::run);
-        } catch (RefusedException e) {
-            answers.refuse(connection, request, e);
-        }
+        });
     }
 
     /** Of no kind is a message that may be anywhere: who knows its id has sent or received it, and learns nothing else. */
@@ -143,6 +141,10 @@ public final class Beginnings implements RequestHandler {
                 // On another socket the client asks again.
                 return;
             }
+            answers.readOnly(connection, request, this::step);
+        }
+
+        private void step() {
             try {
                 past = past == null ? new PastMessages(log, after, Sought.messageId(messageId)).includeCopies(0) : past;
                 boolean isFound = !past.isLost() && find();
@@ -185,7 +187,8 @@ public final class Beginnings implements RequestHandler {
             DurableSubscription subscription = require(clientId, name);
             Scope topic = Scope.topic(subscription.topic().name());
             connection.permissions().require(Right.ADMINISTER, topic);
-            PastMessages past = latecomers.find(subscription.topic(), from);
+            PastMessages past =
+                    answers.containment().get(connection, () -> latecomers.find(subscription.topic(), from));
             if (!subscription.queue().isIdle()
                     || !subscription.queue().awaitedHolders().isEmpty()) {
                 throw new RefusedException(

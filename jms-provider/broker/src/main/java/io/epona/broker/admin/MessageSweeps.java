@@ -121,7 +121,7 @@ final class MessageSweeps {
 
     /** Does some messages once all that is in the queue now is durable, for what is moved has to be read. */
     void sweep(Connection connection, Sweep sweep) throws RefusedException {
-        Selector selector = Selectors.parse(sweep.selector());
+        Selector selector = answers.containment().get(connection, () -> Selectors.parse(sweep.selector()));
         MessageQueue queue = requireQueue(sweep.queue());
         if (sweep.target() != null && requireQueue(sweep.target()) == queue) {
             throw new RefusedException(
@@ -177,7 +177,9 @@ final class MessageSweeps {
             Connection connection, Sweep sweep, MessageQueue queue, QueueWalk walk, Selector selector, long last) {
         try {
             requireStillThere(queue);
-            find(walk, selector, Math.min(MAX_MESSAGES, sweep.limit()), sweep.target() != null, sweep.isOfDelayed());
+            int limit = Math.min(MAX_MESSAGES, sweep.limit());
+            answers.containment()
+                    .check(connection, () -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
             if (sweep.isOfDelayed() && sweep.dueMs() >= 0) {
                 reschedule(queue, sweep.dueMs());
             } else if (sweep.target() == null) {

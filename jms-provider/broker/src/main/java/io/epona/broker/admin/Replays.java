@@ -117,10 +117,7 @@ public final class Replays implements RequestHandler {
                 frame.target());
         String nameText = frame.name();
         try {
-            connection.permissions().require(Right.ADMINISTER, wanted.source());
-            connection.permissions().require(Right.ADMINISTER, Scope.queue(wanted.target()));
-            Selector selector = Selectors.parse(wanted.selector());
-            requireDestinations(wanted);
+            Selector selector = means.answers().containment().get(connection, () -> validate(connection, wanted));
             ReplayName name = new ReplayName(means.state(), wanted, nameText);
             if (frame.forget() == 1) {
                 name.forget(wanted.replay());
@@ -137,6 +134,14 @@ public final class Replays implements RequestHandler {
             means.answers().refuse(connection, wanted.request(), e);
         }
         return true;
+    }
+
+    private Selector validate(Connection connection, Wanted wanted) throws RefusedException {
+        connection.permissions().require(Right.ADMINISTER, wanted.source());
+        connection.permissions().require(Right.ADMINISTER, Scope.queue(wanted.target()));
+        Selector selector = Selectors.parse(wanted.selector());
+        requireDestinations(wanted);
+        return selector;
     }
 
     private void requireDestinations(Wanted wanted) throws RefusedException {

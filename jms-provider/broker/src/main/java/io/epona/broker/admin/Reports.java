@@ -93,7 +93,7 @@ public final class Reports implements RequestHandler {
         int maxRows = frame.maxRows();
         String name = frame.report();
         String about = frame.about();
-        try {
+        answers.readOnly(connection, request, () -> {
             Report report = byName.get(name);
             if (report == null) {
                 throw new RefusedException(
@@ -107,9 +107,7 @@ public final class Reports implements RequestHandler {
             Sheet sheet = new Sheet(maxRows, scope -> seesAll || permissions.has(Right.ADMINISTER, scope));
             report.fill(sheet, about, after);
             write(connection.peer(), request, report.columns(), sheet);
-        } catch (RefusedException e) {
-            answers.refuse(connection, request, e);
-        }
+        });
         return true;
     }
 

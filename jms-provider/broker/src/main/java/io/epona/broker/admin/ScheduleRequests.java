@@ -7,6 +7,7 @@ import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.schedule.CronLine;
 import io.epona.broker.schedule.Schedule;
+import io.epona.broker.schedule.ScheduleSize;
 import io.epona.broker.schedule.Timetable;
 import io.epona.broker.session.Answers;
 import io.epona.broker.session.Connection;
@@ -80,16 +81,37 @@ public final class ScheduleRequests implements RequestHandler {
         String cron = frame.cron();
         String zone = frame.zone();
         String destination = frame.destination();
-        byte[] body = new byte[frame.bodyLength()];
-        frame.getBody(body, 0, body.length);
+        String body = body(frame);
         boolean isForQueue = kind == DestinationKind.QUEUE;
         Scope scope = isForQueue ? Scope.queue(destination) : Scope.topic(destination);
+        CronLine line = answers.containment().get(connection, () -> {
+            validate(connection, name, kind, scope);
+            ScheduleSize.check(properties, body);
+            return parse(cron, zone);
+        });
+        state.destinations().target(destination, isForQueue, connection.permissions());
+        long number = state.publisher().takeNumber();
+        timetable.add(new Schedule(number, name, line, isForQueue, destination, properties, body));
+        connection.permissions().note("scheduled", "name", name, "cron", cron, "zone", zone, "destination", scope);
+    }
+
+    private static String body(CreateScheduleDecoder frame) {
+        int length = frame.bodyLength();
+        // Before allocating: a malformed frame may claim gigabytes.
+        frame.buffer().boundsCheck(frame.limit() + CreateScheduleDecoder.bodyHeaderLength(), length);
+        byte[] body = new byte[length];
+        frame.getBody(body, 0, length);
+        return new String(body, StandardCharsets.UTF_8);
+    }
+
+    private void validate(Connection connection, String name, DestinationKind kind, Scope scope)
+            throws RefusedException {
         connection.permissions().require(Right.ADMINISTER, scope);
         connection.permissions().require(Right.SEND, scope);
         DestinationName.check(name);
         if (kind == DestinationKind.NONE
-                || TemporaryDestinations.isTemporary(destination)
-                || !isForQueue && NamePattern.isPattern(destination)) {
+                || TemporaryDestinations.isTemporary(scope.name())
+                || kind == DestinationKind.TOPIC && NamePattern.isPattern(scope.name())) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION, "nothing can be sent there on a schedule: destination=" + scope);
         } else if (timetable.schedules().find(name) != null) {
@@ -97,12 +119,6 @@ public final class ScheduleRequests implements RequestHandler {
         } else if (timetable.schedules().all().size() >= LIMIT) {
             throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, "too many schedules: limit=" + LIMIT);
         }
-        CronLine line = parse(cron, zone);
-        state.destinations().target(destination, isForQueue, connection.permissions());
-        long number = state.publisher().takeNumber();
-        timetable.add(new Schedule(
-                number, name, line, isForQueue, destination, properties, new String(body, StandardCharsets.UTF_8)));
-        connection.permissions().note("scheduled", "name", name, "cron", cron, "zone", zone, "destination", scope);
     }
 
     private static CronLine parse(String cron, String zone) throws RefusedException {

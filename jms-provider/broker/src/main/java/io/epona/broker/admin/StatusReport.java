@@ -40,6 +40,7 @@ final class StatusReport implements Report {
             "diskFreeBytes",
             "diskFull",
             "syncNs",
+            "failedRequests",
             "limited");
 
     private final BrokerState state;
@@ -112,6 +113,7 @@ final class StatusReport implements Report {
                 isDurable ? journal.usableSpace() : 0L,
                 journal.isFull(),
                 journal.syncTimes().sumNs(),
+                connections.failedRequestCount(),
                 exits.limited());
     }
 }

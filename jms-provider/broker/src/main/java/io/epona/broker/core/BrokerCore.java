@@ -460,6 +460,11 @@ public final class BrokerCore {
         return !queuesAwaitingHolders.isEmpty();
     }
 
+    /** How many requests have failed with an internal error without stopping the broker. Each is a bug. */
+    public long failedRequestCount() {
+        return connections.failedRequestCount();
+    }
+
     /** Whether so much waits for the disk that nothing more should be taken in. */
     public boolean isSaturated() {
         return journal.isSaturated();

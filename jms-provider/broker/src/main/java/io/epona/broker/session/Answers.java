@@ -12,11 +12,27 @@ public final class Answers {
     private final OutgoingFrames frames;
     private final Confirmations confirmations;
     private final EffectWriter effects;
+    private final Containment containment;
 
     public Answers(OutgoingFrames frames, Confirmations confirmations, EffectWriter effects) {
         this.frames = frames;
         this.confirmations = confirmations;
         this.effects = effects;
+        this.containment = new Containment(effects);
+    }
+
+    /** For the validation phase of requests that change something. */
+    public Containment containment() {
+        return containment;
+    }
+
+    /** Runs a step of a read-only request, which writes its own response; rejects the request if the step throws. */
+    public void readOnly(Connection connection, long request, Containment.Step step) {
+        try {
+            containment.check(connection, step);
+        } catch (RefusedException e) {
+            refuse(connection, request, e);
+        }
     }
 
     OutgoingFrames frames() {

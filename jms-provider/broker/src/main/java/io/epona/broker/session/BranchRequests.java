@@ -185,16 +185,15 @@ public final class BranchRequests implements RequestHandler {
         long request = frame.request();
         ClientSession session = connection.session((int) frame.session());
         boolean isAll = frame.all() != 0;
-        try {
+        answers.readOnly(connection, request, () -> {
             // What is prepared any transaction manager may see: it has to recover.
             if (isAll) {
                 connection.permissions().require(Right.ADMINISTER, Scope.BROKER);
             }
             List<BranchFrames.Listed> listed = listed(isAll);
-            session.afterDurable(peer -> frames.list(peer, request, session.number(), listed));
-        } catch (RefusedException e) {
-            answers.refuse(connection, request, e);
-        }
+            session.afterDurable(peer ->
+                    answers.readOnly(connection, request, () -> frames.list(peer, request, session.number(), listed)));
+        });
     }
 
     /** @param isAll whether those are meant, too, that are not prepared */

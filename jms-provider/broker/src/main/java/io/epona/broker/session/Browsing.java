@@ -45,9 +45,7 @@ public final class Browsing {
     /** Has a request answered, once everything that is in the queue now is durable. */
     void browse(Connection connection, BrowseRequest request) throws RefusedException {
         ClientSession session = connection.session(request.session());
-        Selector selector = Selectors.parse(request.selector());
-        state.destinations().temporaries().checkOwner(connection.sender(), request.queue(), true);
-        connection.permissions().require(Right.BROWSE, Scope.queue(request.queue()));
+        Selector selector = answers.containment().get(connection, () -> validate(connection, request));
         MessageQueue queue = state.destinations().queue(request.queue(), connection.permissions());
         if (pending.size() >= PENDING_LIMIT) {
             throw new RefusedException(
@@ -59,11 +57,19 @@ public final class Browsing {
         session.afterDurable(peer -> {
             pending.add(() -> {
                 if (connection.generation() == generation) {
-                    connection.tell(present -> answer(present, request, last, walk, selector));
+                    connection.tell(present -> answers.readOnly(
+                            connection, request.request(), () -> answer(present, request, last, walk, selector)));
                 }
             });
             schedule();
         });
+    }
+
+    private Selector validate(Connection connection, BrowseRequest request) throws RefusedException {
+        Selector selector = Selectors.parse(request.selector());
+        state.destinations().temporaries().checkOwner(connection.sender(), request.queue(), true);
+        connection.permissions().require(Right.BROWSE, Scope.queue(request.queue()));
+        return selector;
     }
 
     private void schedule() {

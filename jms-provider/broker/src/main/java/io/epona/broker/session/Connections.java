@@ -202,6 +202,11 @@ public final class Connections implements Recorded {
         return population.consumers();
     }
 
+    /** How many requests have failed with an exception that {@link Containment} caught, since the broker started. */
+    public long failedRequestCount() {
+        return population.failedRequests();
+    }
+
     /** Whether the journal says that a connection may hold messages of a queue, and that is so. */
     public boolean isAttached(ConnectionId id, MessageQueue queue) {
         Connection connection = byId.get(id);

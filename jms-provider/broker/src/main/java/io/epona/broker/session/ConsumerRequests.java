@@ -235,7 +235,7 @@ public final class ConsumerRequests {
         return connection.addConsumer(session, request.consumer(), source, request.isResumed());
     }
 
-    private ClientConsumer.Source source(Connection connection, OpenRequest request) throws RefusedException {
+    private Selector validate(Connection connection, OpenRequest request) throws RefusedException {
         Selector selector = Selectors.parse(request.selector());
         Kind kind = request.kind();
         state.destinations().temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
@@ -243,6 +243,12 @@ public final class ConsumerRequests {
             Scope scope = kind.isTopic() ? Scope.topic(request.destination()) : Scope.queue(request.destination());
             connection.permissions().require(Right.RECEIVE, scope);
         }
+        return selector;
+    }
+
+    private ClientConsumer.Source source(Connection connection, OpenRequest request) throws RefusedException {
+        Selector selector = answers.containment().get(connection, () -> validate(connection, request));
+        Kind kind = request.kind();
         if (!kind.isTopic()) {
             requireNow(request);
             MessageQueue queue = state.destinations().queue(request.destination(), connection.permissions());

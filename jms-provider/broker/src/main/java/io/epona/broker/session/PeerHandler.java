@@ -7,6 +7,7 @@ import io.epona.broker.agent.ViolationException;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.users.Audit;
 import io.epona.broker.users.User;
+import io.epona.buffer.BufferBoundsException;
 import io.epona.journal.timing.FlightRecording;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -85,7 +86,10 @@ public final class PeerHandler {
         return state == State.OPEN ? gate.outlook() : null;
     }
 
-    /** Takes in a frame. Whatever is wrong with it ends this client's socket and nothing else. */
+    /**
+     * Takes in a frame. Whatever is wrong with it ends this client's socket and nothing else. Any exception that escapes must stop
+     * the broker; see {@link Containment}.
+     */
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         if (state == State.CLOSED || state == State.REJECTED) {
             return;
@@ -100,7 +104,11 @@ public final class PeerHandler {
         } catch (ViolationException e) {
             checkGroups(e);
             fail(e.code(), e.getMessage());
-        } catch (IndexOutOfBoundsException e) {
+        } catch (BufferBoundsException e) {
+            if (!e.isOf(buffer)) {
+                // A bug and not a truncated frame: the request may be half applied.
+                throw e;
+            }
             checkGroups(e);
             fail(ErrorCode.MALFORMED_FRAME, "body ends early: template=" + header.templateId() + " length=" + length);
         }

@@ -12,6 +12,7 @@ final class Population {
     private final Function<MessageQueue, String> finder;
     private int sessions;
     private int consumers;
+    private long failedRequests;
     private MessageQueue known;
     private String slowest = "";
     private long knownNs;
@@ -27,6 +28,14 @@ final class Population {
 
     void addConsumers(int count) {
         consumers += count;
+    }
+
+    void onRequestFailed() {
+        failedRequests++;
+    }
+
+    long failedRequests() {
+        return failedRequests;
     }
 
     int sessions() {

@@ -126,7 +126,8 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         }
         try {
             step.run();
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Throwable e) {
+            // Errors too: the event loop would log them and go on with half-applied state.
             fail(e);
         }
     }

@@ -115,7 +115,7 @@ final class ClientPeer implements Peer, FrameListener {
             if (transport.isRunning()) {
                 handler.onFrame(buffer, offset, length);
             }
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Throwable e) {
             transport.fail(e);
         }
     }

@@ -20,6 +20,8 @@ public final class HttpException extends Exception {
     static final int HEADERS_TOO_LONG = 431;
     /** Whoever asks has given wrong passwords too often. */
     static final int TOO_MANY_REQUESTS = 429;
+    /** A bug. */
+    static final int INTERNAL_ERROR = 500;
     /** The broker cannot, for now. */
     static final int UNAVAILABLE = 503;
 

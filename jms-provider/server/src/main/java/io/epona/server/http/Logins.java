@@ -126,6 +126,8 @@ final class Logins implements AutoCloseable {
             status = HttpException.NOT_FOUND;
         } else if (code.equals(ErrorCode.DESTINATION_IN_USE.label())) {
             status = HttpException.CONFLICT;
+        } else if (code.equals(ErrorCode.INTERNAL_ERROR.label())) {
+            status = HttpException.INTERNAL_ERROR;
         } else if (code.startsWith("EPONA-1") || code.equals(ErrorCode.RESOURCES_EXHAUSTED.label())) {
             status = HttpException.UNAVAILABLE;
         } else {

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 /** Finds the page for a request, and says in one line what is wrong if there is none or it fails. */
 final class Pages implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Pages.class);
-    private static final int INTERNAL_ERROR = 500;
 
     private final Guard guard;
     private final Logins logins;
@@ -70,7 +69,7 @@ final class Pages implements AutoCloseable {
             failure = new HttpException(HttpException.UNAVAILABLE, e.getMessage());
         } catch (Throwable e) {
             LOGGER.error("request failed: method={} path={} cause={}", method, path, e.toString(), e);
-            failure = new HttpException(INTERNAL_ERROR, ErrorLine.cause(e));
+            failure = new HttpException(HttpException.INTERNAL_ERROR, ErrorLine.cause(e));
         }
         if (!response.isCommitted()) {
             response.send(refused(failure, path));

@@ -89,6 +89,9 @@ public enum Metric {
     /** Producers held back. */
     WAITING_PRODUCERS(
             Of.BROKER, "waiting_producers", "waitingProducers", "sessions that may not send for lack of room"),
+    /** Contained failures. */
+    FAILED_REQUESTS(
+            Of.BROKER, "failed_requests_total", "failedRequests", "requests that failed with an internal error"),
     /** In doubt. */
     PREPARED(Of.BROKER, "prepared_branches", "preparedBranches", "transactions that wait for their managers' decision"),
     /** Longest in doubt. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.testing.ExpectsBackgroundFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -134,6 +135,7 @@ class ResponseStreamingTest {
     }
 
     @Test
+    @ExpectsBackgroundFailure("planted")
     void shouldRespondWith500IfAHandlerThrowsAnErrorBeforeTheResponseIsCommitted() throws Exception {
         try (HttpRig rig = new HttpRig(null, routes)) {
             for (String path : List.of("/error", "/digits?fail&size=" + MIB)) {
@@ -146,6 +148,7 @@ class ResponseStreamingTest {
     }
 
     @Test
+    @ExpectsBackgroundFailure("planted")
     void shouldCloseTheSocketIfTheErrorResponseFails() throws Exception {
         try (HttpRig rig = new HttpRig(null, routes)) {
             assertEquals(
@@ -157,6 +160,7 @@ class ResponseStreamingTest {
     }
 
     @Test
+    @ExpectsBackgroundFailure("planted")
     void shouldMakeAFailureAfterTheCommitVisibleToTheClient() throws Exception {
         String path = "/digits?fail&size=1100000";
         try (HttpRig rig = new HttpRig(null, routes)) {

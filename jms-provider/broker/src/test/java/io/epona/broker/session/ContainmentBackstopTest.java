@@ -1,0 +1,23 @@
+package io.epona.broker.session;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.broker.store.EffectWriter;
+import io.epona.journal.VolatileJournal;
+import io.epona.protocol.Durability;
+import org.junit.jupiter.api.Test;
+
+/** A step that was wrongly declared read-only. */
+class ContainmentBackstopTest {
+    @Test
+    void shouldNotContainAnExceptionAfterAnEffect() {
+        EffectWriter effects = new EffectWriter(Durability.MEMORY);
+        effects.open(new VolatileJournal(null));
+        Containment.Step step = () -> {
+            effects.producerForgotten(1);
+            throw new IllegalStateException("planted");
+        };
+
+        assertThrows(IllegalStateException.class, () -> new Containment(effects).check(null, step));
+    }
+}
