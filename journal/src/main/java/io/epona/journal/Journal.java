@@ -97,19 +97,33 @@ public interface Journal extends AutoCloseable {
     void read(long position, RecordView view);
 
     /**
-     * Adds a reference to a record. The journal sums the lengths per segment. Each is positive, so a sum is 0 exactly when
-     * the segment has no references, however rough the lengths are.
+     * Adds a reference to a record. The journal counts references per segment, and drops only a segment whose count is 0.
      *
      * @param position of a record in the log
-     * @param length the bytes that the caller counts for this reference, the same when it is released
-     * @throws IllegalArgumentException if the length is not positive
+     * @param length estimate of the bytes that this reference keeps alive, the same when it is released; it only helps the
+     *     owner decide when to compact
+     * @throws IllegalArgumentException if the position lies in no segment
      */
-    void retain(long position, int length);
+    default void retain(long position, int length) {
+        addReferences(position, 1, length);
+    }
 
-    /** Takes back one {@link #retain}. */
-    void release(long position, int length);
+    /**
+     * Takes back one {@link #retain}.
+     *
+     * @throws IllegalStateException if the segment has no reference; nothing is changed then
+     */
+    default void release(long position, int length) {
+        addReferences(position, -1, -length);
+    }
 
-    /** What has been retained and not released, in all segments. */
+    /** Several {@link #retain} calls for records of one segment at once or, with negative values, {@link #release} calls. */
+    void addReferences(long position, int count, long length);
+
+    /** The exact number of references to the segment that a position lies in. */
+    long referenceCount(long position);
+
+    /** The sum of the estimated lengths of all references. */
     long liveLength();
 
     /** From the start of the oldest segment to the append position. */

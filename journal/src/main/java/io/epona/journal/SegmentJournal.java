@@ -283,17 +283,13 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
-    public void retain(long position, int length) {
-        if (length <= 0) {
-            throw new IllegalArgumentException(
-                    "reference would not keep its segment: position=" + position + " length=" + length);
-        }
-        catalog.addLive(position, length);
+    public void addReferences(long position, int count, long length) {
+        catalog.addReferences(position, count, length);
     }
 
     @Override
-    public void release(long position, int length) {
-        catalog.addLive(position, -length);
+    public long referenceCount(long position) {
+        return catalog.referenceCount(catalog.requireIndexOf(position));
     }
 
     @Override
@@ -344,7 +340,7 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public boolean isOldestRetained() {
-        return catalog.liveLength(0) != 0;
+        return catalog.referenceCount(0) != 0;
     }
 
     @Override
@@ -354,9 +350,9 @@ public final class SegmentJournal implements Journal {
         List<SegmentDrops.Dropped> dropped = new ArrayList<>(count);
         long nowNs = scheduling.nanoTime();
         for (int i = 0; i < count; i++) {
-            if (catalog.liveLength(i) != 0) {
+            if (catalog.referenceCount(i) != 0) {
                 throw new IllegalStateException("segment is retained: segment="
-                        + SegmentHeader.fileName(catalog.base(i)) + " liveLength=" + catalog.liveLength(i));
+                        + SegmentHeader.fileName(catalog.base(i)) + " references=" + catalog.referenceCount(i));
             }
             dropped.add(new SegmentDrops.Dropped(
                     catalog.base(i), catalog.length(i), catalog.recordEnd(i), appendPosition(), nowNs));

@@ -109,13 +109,14 @@ public final class VolatileJournal implements Journal {
     }
 
     @Override
-    public void retain(long position, int length) {
+    public void addReferences(long position, int count, long length) {
         liveLength += length;
     }
 
+    /** Always 0: there are no segments. */
     @Override
-    public void release(long position, int length) {
-        liveLength -= length;
+    public long referenceCount(long position) {
+        return 0;
     }
 
     @Override

@@ -63,14 +63,17 @@ class ReclaimTest {
             journal.retain(first, 100);
             journal.retain(first, 50);
             journal.retain(later, 7);
-            assertThrows(IllegalArgumentException.class, () -> journal.retain(first, 0));
+            journal.retain(first, 0);
+            assertEquals(3, journal.referenceCount(first));
 
             assertEquals(157, journal.liveLength());
             journal.release(first, 100);
+            journal.release(first, 50);
             assertTrue(journal.isOldestRetained());
             assertThrows(IllegalStateException.class, () -> journal.dropBefore(SEGMENT_LENGTH));
-            journal.release(first, 50);
+            journal.release(first, 0);
             assertFalse(journal.isOldestRetained());
+            assertThrows(IllegalStateException.class, () -> journal.release(first, 1));
             assertEquals(7, journal.liveLength());
             assertEquals(journal.appendPosition(), journal.logLength());
         }

@@ -18,6 +18,8 @@ public final class LogWatch {
             "wait timed out:",
             // An exception that failed one request, of a client or over HTTP.
             "request failed:",
+            // A broker audits its references and counters as it stops, if assertions are on.
+            "audit failed:",
             // Netty's event loops catch what their tasks throw.
             "A task raised an exception",
             // A child JVM's default handler.

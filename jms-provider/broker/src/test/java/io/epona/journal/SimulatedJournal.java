@@ -29,9 +29,10 @@ public final class SimulatedJournal implements Journal {
     /** All records on the disk and in memory; those of dropped segments stay until the drop is done. */
     private final TreeMap<Long, Stored> records = new TreeMap<>();
 
-    /** What is retained of each segment, by its first position. */
+    /** The reference count of each segment, by its first position. */
     private final TreeMap<Long, Long> segments = new TreeMap<>();
 
+    private long liveLength;
     private int claimedLength = -1;
     private boolean isNearlyFull;
     private long appendPosition = FIRST_POSITION;
@@ -193,26 +194,23 @@ public final class SimulatedJournal implements Journal {
     }
 
     @Override
-    public void retain(long position, int length) {
-        count(position, length);
+    public void addReferences(long position, int count, long length) {
+        Map.Entry<Long, Long> segment = segments.floorEntry(position);
+        if (segment == null || segment.getValue() + count < 0) {
+            throw new IllegalArgumentException("position=" + position + " count=" + count + " segment=" + segment);
+        }
+        segments.put(segment.getKey(), segment.getValue() + count);
+        liveLength += length;
     }
 
     @Override
-    public void release(long position, int length) {
-        count(position, -length);
-    }
-
-    private void count(long position, long length) {
-        Map.Entry<Long, Long> segment = segments.floorEntry(position);
-        if (segment == null || segment.getValue() + length < 0) {
-            throw new IllegalArgumentException("position=" + position + " length=" + length + " segment=" + segment);
-        }
-        segments.put(segment.getKey(), segment.getValue() + length);
+    public long referenceCount(long position) {
+        return segments.floorEntry(position).getValue();
     }
 
     @Override
     public long liveLength() {
-        return segments.values().stream().mapToLong(Long::longValue).sum();
+        return liveLength;
     }
 
     @Override

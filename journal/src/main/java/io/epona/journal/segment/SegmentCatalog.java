@@ -105,13 +105,23 @@ public final class SegmentCatalog implements Closeable {
         return segments[index].recordEnd;
     }
 
-    public void addLive(long position, long length) {
+    /** As {@link #indexOf}, but throws {@link IllegalArgumentException} if the position lies in no segment. */
+    public int requireIndexOf(long position) {
         int index = indexOf(position);
         if (index < 0) {
             throw new IllegalArgumentException("position lies in no segment: position=" + position);
         }
-        segments[index].liveLength += length;
-        assert segments[index].liveLength >= 0 : "more released than retained: position=" + position;
+        return index;
+    }
+
+    /** Adds references to a segment or, with negative values, removes them. */
+    public void addReferences(long position, int references, long length) {
+        Segment segment = segments[requireIndexOf(position)];
+        if (segment.referenceCount + references < 0) {
+            throw new IllegalStateException("more references released than retained: position=" + position
+                    + " references=" + segment.referenceCount + " released=" + -references);
+        }
+        segment.referenceCount += references;
         liveLength += length;
     }
 
@@ -119,8 +129,8 @@ public final class SegmentCatalog implements Closeable {
         return liveLength;
     }
 
-    public long liveLength(int index) {
-        return segments[index].liveLength;
+    public long referenceCount(int index) {
+        return segments[index].referenceCount;
     }
 
     /** How many segments end at or before a position; never the newest. */
@@ -223,7 +233,7 @@ public final class SegmentCatalog implements Closeable {
         private final long firstRecord;
         private final long createdMs;
         private long recordEnd;
-        private long liveLength;
+        private long referenceCount;
 
         Segment(long base, int length, long firstRecord, long createdMs) {
             this.base = base;

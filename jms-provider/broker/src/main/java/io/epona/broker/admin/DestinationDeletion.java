@@ -68,7 +68,6 @@ final class DestinationDeletion {
         for (DurableSubscription subscription : durable) {
             count += empty(subscription.queue());
             state.destinations().deleteSubscription(subscription);
-            subscription.queue().retire();
         }
         // The others end with their consumers.
         for (MessageQueue queue : state.destinations().ownSubscriptions(topic)) {

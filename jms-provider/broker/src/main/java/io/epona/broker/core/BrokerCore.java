@@ -27,6 +27,7 @@ import io.epona.broker.index.IndexedLog;
 import io.epona.broker.past.Latecomers;
 import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerAudit;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.Checkpoints;
 import io.epona.broker.recovery.Reclaim;
@@ -105,6 +106,7 @@ public final class BrokerCore {
     private final Connections connections;
     private final Reclaim reclaim;
     private final Checkpoints checkpoints;
+    private final BrokerAudit audit;
     private final DueMessages dueMessages;
     private final Overflow overflow;
     private final LastValues lastValues;
@@ -167,6 +169,7 @@ public final class BrokerCore {
         retained.keepFor(latecomers::position);
         this.reclaim = new Reclaim(journal, state, recorded, retained);
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
+        this.audit = new BrokerAudit(state, journal, recovery.nameless());
         overflow.begin(policies);
     }
 
@@ -473,6 +476,14 @@ public final class BrokerCore {
     /** The journal is durable further than before; a duty cycle's end follows. */
     public void onDurable() {
         service.deliveries().onDurable();
+    }
+
+    /**
+     * Recomputes references and counters, between two duty cycles, and returns how they differ from the live values: empty if
+     * the state is consistent. Takes time in proportion to the number of messages.
+     */
+    public List<String> audit() {
+        return audit.run(connections::audit);
     }
 
     /** Ends all connections and writes down the state. */

@@ -226,7 +226,6 @@ public final class Deliveries {
         traffic.onDiscarded(queue);
         removal.discard(queue);
         patient.remove(queue);
-        queue.setDiscarded();
     }
 
     /** The messages that a selector selects; null if there is no selector. */

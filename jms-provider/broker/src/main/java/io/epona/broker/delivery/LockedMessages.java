@@ -14,18 +14,18 @@ public final class LockedMessages {
     private static final int INITIAL_CAPACITY = 8;
 
     private EntryChunk[] chunks = new EntryChunk[INITIAL_CAPACITY];
-    private int[] indexes = new int[INITIAL_CAPACITY];
+    private int[] handles = new int[INITIAL_CAPACITY];
     private int count;
     /** Their numbers, once somebody has asked for one. */
     private LongHashSet numbers;
 
     public void add(EntryChunk chunk, int index) {
-        if (count == indexes.length) {
+        if (count == handles.length) {
             chunks = Arrays.copyOf(chunks, count * 2);
-            indexes = Arrays.copyOf(indexes, count * 2);
+            handles = Arrays.copyOf(handles, count * 2);
         }
         chunks[count] = chunk;
-        indexes[count] = index;
+        handles[count] = chunk.handle(index);
         count++;
         if (numbers != null) {
             numbers.add(chunk.number(index));
@@ -48,7 +48,7 @@ public final class LockedMessages {
     /** Shows them in the order in which they were consumed. */
     public void forEach(EntryVisitor visitor) {
         for (int i = 0; i < count; i++) {
-            visitor.onEntry(chunks[i], indexes[i]);
+            visitor.onEntry(chunks[i], chunks[i].resolve(handles[i]));
         }
     }
 

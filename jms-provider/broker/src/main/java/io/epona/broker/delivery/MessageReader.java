@@ -33,7 +33,7 @@ public final class MessageReader {
      */
     void read(long position) {
         if (position < 0) {
-            int slot = (int) ~position;
+            long slot = ~position;
             content.wrap(memory.content(slot));
             point(content, 0, memory.length(slot), false);
             return;

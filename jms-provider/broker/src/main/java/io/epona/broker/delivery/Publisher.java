@@ -213,9 +213,9 @@ public final class Publisher {
             position = effects.messageAdded(
                     number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
         } else {
-            int slot = memory.store(message.buffer(), message.offset(), message.length());
+            long slot = memory.store(message.buffer(), message.offset(), message.length());
             memory.retain(slot, queues.size() - 1);
-            position = ~(long) slot;
+            position = ~slot;
         }
         if (queues.isEmpty()) {
             return true;

@@ -50,13 +50,13 @@ public final class Removal {
     /** Drops all messages of a queue that goes; nothing of it may be in flight any more. */
     void discard(MessageQueue queue) {
         queue.forEach(this::letGo);
-        queue.forgetDeadlines();
+        queue.retire();
     }
 
     private void letGo(EntryChunk chunk, int index) {
         references.release(chunk, index);
         if (chunk.position(index) < 0) {
-            memory.release((int) ~chunk.position(index));
+            memory.release(~chunk.position(index));
         }
     }
 }

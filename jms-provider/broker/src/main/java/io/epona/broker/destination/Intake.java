@@ -57,9 +57,9 @@ public final class Intake {
         return limits;
     }
 
-    /** The queue, or the subscriptions of the topic, each of which has the limits for itself. */
+    /** The queue, or the subscriptions of the topic, each of which has the limits for itself; none once it is over. */
     public List<MessageQueue> queues() {
-        return target.queues();
+        return isOver ? List.of() : target.queues();
     }
 
     /** Whether it takes messages now. */

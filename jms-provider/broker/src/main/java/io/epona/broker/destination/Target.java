@@ -21,7 +21,7 @@ public final class Target {
     private final String text;
     private final byte[] name;
     private final boolean isQueue;
-    private final List<MessageQueue> queues;
+    private List<MessageQueue> queues;
     private final Map<MessageQueue, Admission> admissions;
     /** Null if it is of a queue. */
     private final Topic topic;
@@ -139,9 +139,13 @@ public final class Target {
         return isGone;
     }
 
-    /** Has whoever still knows it look for its name anew. */
+    /**
+     * Has whoever still knows it look up its name again. It forgets its queues: subscriptions to patterns outlive a topic,
+     * which would never hear of their deletion.
+     */
     public void retire() {
         isGone = true;
+        queues = List.of();
     }
 
     /** All queues, whichever messages they get. */

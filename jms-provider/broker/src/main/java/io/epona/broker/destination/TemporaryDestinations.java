@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -129,5 +130,11 @@ public final class TemporaryDestinations {
 
     public static String describe(String name, boolean isQueue) {
         return (isQueue ? "queue=" : "topic=") + name;
+    }
+
+    /** Shows the temporary queues, and the subscriptions to temporary topics. */
+    public void forEachQueue(Consumer<MessageQueue> visitor) {
+        queues.values().forEach(temporary -> temporary.queues().forEach(visitor));
+        topics.values().forEach(temporary -> temporary.queues().forEach(visitor));
     }
 }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 public final class EntryChunk {
     static final int CAPACITY = 512;
 
+    private static final int INDEX_MASK = CAPACITY - 1;
     private static final int INITIAL_CAPACITY = 4;
     private static final int FIELDS = 3;
     private static final int POSITION = 1;
@@ -30,6 +31,8 @@ public final class EntryChunk {
     private int heapIndex = Deadlines.NOWHERE;
     private int size;
     private int liveCount;
+    /** Advances by {@link #CAPACITY} whenever the indexes are reused; never negative. */
+    private int generation;
     /** What the entries that are not gone keep of the log, all together. */
     private long keptLength;
     /** Between these lie the positions that its entries have had. */
@@ -108,9 +111,33 @@ public final class EntryChunk {
         }
     }
 
+    /** Names an entry for a holder that keeps it beyond the present call; never negative. */
+    public int handle(int index) {
+        return generation | index;
+    }
+
+    /**
+     * The index of the entry that a {@link #handle} names.
+     *
+     * @throws IllegalStateException if the entry was removed, whether or not another one has its index by now
+     */
+    public int resolve(int handle) {
+        if ((handle & ~INDEX_MASK) != generation || isGone(handle & INDEX_MASK)) {
+            throw new IllegalStateException("stale reference to a removed queue entry: queue="
+                    + MessageQueue.of(this).name() + " handle=" + handle + " generation=" + generation);
+        }
+        return handle & INDEX_MASK;
+    }
+
+    /** Its queue was deleted: all entries are gone. */
+    void retire() {
+        forEachLive((chunk, index) -> changeState(index, EntryState.GONE));
+    }
+
     /** Forgets its entries, all of which are gone. */
     void clear() {
         assert liveCount == 0 && keptLength == 0 : "entries are there";
+        generation = generation + CAPACITY & Integer.MAX_VALUE;
         size = 0;
         lowestPosition = Long.MAX_VALUE;
         highestPosition = Long.MIN_VALUE;
@@ -382,7 +409,7 @@ public final class EntryChunk {
         return fields[index * FIELDS];
     }
 
-    /** Where the message is: a position in the journal or, if negative, the complement of a slot in memory. */
+    /** Where the message is: a position in the journal or, if negative, the complement of a handle in memory. */
     public long position(int index) {
         return fields[index * FIELDS + POSITION];
     }

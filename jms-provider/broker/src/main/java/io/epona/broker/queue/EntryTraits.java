@@ -48,10 +48,7 @@ public final class EntryTraits {
         return traits >>> DELIVERY_COUNT_SHIFT;
     }
 
-    /**
-     * The weight of an entry's reference to the log: its estimated share of the message's record. Rounded up, because the
-     * journal drops a segment whose weights add up to 0.
-     */
+    /** An entry's estimated share of the message's record. It decides when to compact, never what may be dropped. */
     public static int share(int messageLength, int traits) {
         return (messageLength + RECORD_OVERHEAD - 1) / shares(traits) + 1;
     }

@@ -14,12 +14,12 @@ final class InFlight {
     /** What is larger is given up when nothing is in flight any more: once in a while a transaction takes very many. */
     private static final int IDLE_CAPACITY = 64 * 1024;
 
-    /** In place of an index: there is nothing in the slot any more, whatever chunk it names. */
+    /** In place of a handle: there is nothing in the slot any more, whatever chunk it names. */
     private static final int HOLE = -1;
 
     private long[] deliveryIds = new long[INITIAL_CAPACITY];
     private EntryChunk[] chunks = new EntryChunk[INITIAL_CAPACITY];
-    private int[] indexes = new int[INITIAL_CAPACITY];
+    private int[] handles = new int[INITIAL_CAPACITY];
     /** The number of the first and of the next slot; see {@link #at}. */
     private long head;
 
@@ -36,7 +36,7 @@ final class InFlight {
     /** See {@link Prefetch}. */
     int prefetch() {
         int next = at(tail);
-        return (int) deliveryIds[next] + indexes[next] + (chunks[next] == null ? 0 : 1);
+        return (int) deliveryIds[next] + handles[next] + (chunks[next] == null ? 0 : 1);
     }
 
     void add(long deliveryId, EntryChunk chunk, int index) {
@@ -50,7 +50,7 @@ final class InFlight {
             // Most often it is the same one as before, and to write it again would be work for the garbage collector.
             chunks[at] = chunk;
         }
-        indexes[at] = index;
+        handles[at] = chunk.handle(index);
         count++;
     }
 
@@ -59,14 +59,14 @@ final class InFlight {
         int at = at(slot);
         return slot < tail
                 && deliveryIds[at] == deliveryId
-                && indexes[at] != HOLE
-                && chunks[at].number(indexes[at]) == messageNumber;
+                && handles[at] != HOLE
+                && chunks[at].number(chunks[at].resolve(handles[at])) == messageNumber;
     }
 
     /** Whether there is one from one id to another, both included. */
     boolean hasAny(long from, long to) {
         for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {
-            if (indexes[at(slot)] != HOLE) {
+            if (handles[at(slot)] != HOLE) {
                 return true;
             }
         }
@@ -77,20 +77,20 @@ final class InFlight {
     void take(long from, long to, EntryVisitor visitor) {
         for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {
             int at = at(slot);
-            int index = indexes[at];
-            if (index != HOLE) {
-                indexes[at] = HOLE;
+            int handle = handles[at];
+            if (handle != HOLE) {
+                handles[at] = HOLE;
                 count--;
-                visitor.onEntry(chunks[at], index);
+                visitor.onEntry(chunks[at], chunks[at].resolve(handle));
             }
         }
-        while (head < tail && indexes[at(head)] == HOLE) {
+        while (head < tail && handles[at(head)] == HOLE) {
             head++;
             if (head - start == chunks.length) {
                 start = head;
             }
         }
-        while (head < tail && indexes[at(tail - 1)] == HOLE) {
+        while (head < tail && handles[at(tail - 1)] == HOLE) {
             tail--;
         }
         if (count == 0) {
@@ -102,8 +102,8 @@ final class InFlight {
     void forEach(EntryVisitor visitor) {
         for (long slot = head; slot < tail; slot++) {
             int at = at(slot);
-            if (indexes[at] != HOLE) {
-                visitor.onEntry(chunks[at], indexes[at]);
+            if (handles[at] != HOLE) {
+                visitor.onEntry(chunks[at], chunks[at].resolve(handles[at]));
             }
         }
     }
@@ -113,7 +113,7 @@ final class InFlight {
         if (chunks.length > IDLE_CAPACITY) {
             deliveryIds = new long[INITIAL_CAPACITY];
             chunks = new EntryChunk[INITIAL_CAPACITY];
-            indexes = new int[INITIAL_CAPACITY];
+            handles = new int[INITIAL_CAPACITY];
         } else if (tail > INITIAL_CAPACITY) {
             // What a few slots still name does no harm.
             Arrays.fill(chunks, 0, (int) Math.min(tail, chunks.length), null);
@@ -148,7 +148,7 @@ final class InFlight {
         int capacity = old < DOUBLED_CAPACITY ? old * 2 : old + old / 2;
         int shift = at(head);
         deliveryIds = Arrays.copyOf(rotate(deliveryIds, shift), capacity);
-        indexes = Arrays.copyOf(rotate(indexes, shift), capacity);
+        handles = Arrays.copyOf(rotate(handles, shift), capacity);
         EntryChunk[] rotated = new EntryChunk[capacity];
         System.arraycopy(chunks, shift, rotated, 0, old - shift);
         System.arraycopy(chunks, 0, rotated, old - shift, shift);

@@ -373,11 +373,6 @@ final class Lane {
         }
     }
 
-    /** Nobody is to look at the messages any more. */
-    void forgetDeadlines() {
-        chunks.forEach(deadlines::remove);
-    }
-
     /** Whether the cursor has passed an entry, so that it will not come to it again. */
     private boolean isBehindCursor(EntryChunk chunk, int index) {
         if (cursorChunk == null) {

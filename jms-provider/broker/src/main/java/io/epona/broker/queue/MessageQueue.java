@@ -92,9 +92,13 @@ public final class MessageQueue {
         return byteCount;
     }
 
-    /** Is empty from now on, and stays so: it was deleted. Who still knows it finds nothing in it. */
+    /** Empties a deleted queue for good: a stale reference finds no entry in it, and cannot add one. */
     public void retire() {
-        forgetDeadlines();
+        isDiscarded = true;
+        forEachChunk(chunk -> {
+            deadlines.remove(chunk);
+            chunk.retire();
+        });
         Arrays.fill(lanes, null);
         messageCount = 0;
         byteCount = 0;
@@ -151,6 +155,9 @@ public final class MessageQueue {
      */
     public void add(
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
+        if (isDiscarded) {
+            throw new IllegalStateException("stale reference to a deleted queue: name=" + name());
+        }
         Lane lane = lane(priority);
         EntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
         addedCount++;
@@ -394,15 +401,6 @@ public final class MessageQueue {
         deadlines.require(chunk, deadlineMs);
     }
 
-    /** None of its messages is waited for any more: the queue goes. */
-    public void forgetDeadlines() {
-        for (Lane lane : lanes) {
-            if (lane != null) {
-                lane.forgetDeadlines();
-            }
-        }
-    }
-
     /** Removes a message, be it ready, delayed or taken out of flight. */
     public void remove(EntryChunk chunk, int index) {
         takeOut(chunk, index);
@@ -467,11 +465,6 @@ public final class MessageQueue {
             lock(chunk, index);
             visitor.onEntry(chunk, index);
         }
-    }
-
-    /** Notes that all of its messages are gone, and with them what branches have locked. */
-    public void setDiscarded() {
-        isDiscarded = true;
     }
 
     /** Whether it and its messages are gone. */

@@ -261,7 +261,8 @@ public final class QueueConsumer {
         return target.session() == other.target.session();
     }
 
-    void forEachInFlight(EntryVisitor visitor) {
+    /** Shows the entries that it has in flight. */
+    public void forEachInFlight(EntryVisitor visitor) {
         inFlight.forEach(visitor);
     }
 }

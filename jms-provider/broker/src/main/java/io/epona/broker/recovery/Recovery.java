@@ -44,6 +44,7 @@ import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
 import io.epona.protocol.ErrorCode;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
@@ -364,8 +365,8 @@ public final class Recovery implements RecoveryHandler {
     }
 
     /** Queues that no record has created; only a journal that has lost records has such. */
-    public Iterable<MessageQueue> nameless() {
-        return nameless.values();
+    public List<MessageQueue> nameless() {
+        return List.copyOf(nameless.values());
     }
 
     /** The journal has been read to its end. */

@@ -225,13 +225,13 @@ final class ReplicatedJournal implements Journal {
     }
 
     @Override
-    public void retain(long position, int length) {
-        files.retain(position, length);
+    public void addReferences(long position, int count, long length) {
+        files.addReferences(position, count, length);
     }
 
     @Override
-    public void release(long position, int length) {
-        files.release(position, length);
+    public long referenceCount(long position) {
+        return files.referenceCount(position);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.HeldState;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.store.StateAudit;
 import io.epona.broker.transaction.Range;
 import io.epona.protocol.Protocol;
 import java.util.concurrent.TimeUnit;
@@ -389,5 +390,12 @@ final class ClientConsumer implements DeliveryTarget {
             }
         }
         return text.append(" connection=").append(connection.id()).toString();
+    }
+
+    void audit(StateAudit audit) {
+        if (!isClosed) {
+            audit.addConsumer(queue());
+        }
+        consumer.forEachInFlight(audit::addInFlight);
     }
 }

@@ -83,8 +83,8 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
         return producerId;
     }
 
-    Connection connection() {
-        return connection;
+    HeldWork held() {
+        return held;
     }
 
     @Override

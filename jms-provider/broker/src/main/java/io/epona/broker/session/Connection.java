@@ -14,6 +14,7 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -107,8 +108,8 @@ public final class Connection {
         return caller.name();
     }
 
-    int sessionCount() {
-        return sessions.size();
+    Collection<ClientSession> sessions() {
+        return sessions.values();
     }
 
     int consumerCount() {

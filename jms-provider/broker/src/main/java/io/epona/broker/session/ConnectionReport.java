@@ -46,7 +46,7 @@ public final class ConnectionReport implements Report {
                     connection.userName(),
                     connection.address(),
                     connection.sinceMs(),
-                    (long) connection.sessionCount(),
+                    (long) connection.sessions().size(),
                     (long) connection.consumerCount(),
                     peer == null,
                     peer != null && peer.isWritable(),

@@ -7,6 +7,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.Recorded;
+import io.epona.broker.store.StateAudit;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
@@ -268,5 +269,22 @@ public final class Connections implements Recorded {
                 peer.close();
             });
         }
+    }
+
+    /** Adds what sessions and consumers hold, and compares their totals. */
+    public void audit(StateAudit audit) {
+        long sessionCount = 0;
+        long consumerCount = 0;
+        for (Connection connection : byId.values()) {
+            for (ClientSession session : connection.sessions()) {
+                session.transaction().audit(audit);
+                session.held().audit(audit);
+                session.consumers().values().forEach(consumer -> consumer.audit(audit));
+                sessionCount++;
+                consumerCount += session.consumers().size();
+            }
+        }
+        audit.compare("session total differs:", population.sessions(), sessionCount);
+        audit.compare("consumer total differs:", population.consumers(), consumerCount);
     }
 }

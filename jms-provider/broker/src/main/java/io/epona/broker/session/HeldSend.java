@@ -3,14 +3,15 @@ package io.epona.broker.session;
 import io.epona.broker.destination.Intake;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
+import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 
 /** A message that waits to be taken in; meanwhile it is in memory. */
-record HeldSend(HeldWork.Doer doer, MessageMemory memory, long sequence, boolean isTransacted, int slot)
+record HeldSend(HeldWork.Doer doer, MessageMemory memory, long sequence, boolean isTransacted, long slot)
         implements HeldWork.Step {
     static HeldSend of(
             HeldWork.Doer doer, MessageMemory memory, long sequence, boolean isTransacted, StoredMessage message) {
-        int slot = memory.store(message.buffer(), message.offset(), message.length());
+        long slot = memory.store(message.buffer(), message.offset(), message.length());
         return new HeldSend(doer, memory, sequence, isTransacted, slot);
     }
 
@@ -34,5 +35,10 @@ record HeldSend(HeldWork.Doer doer, MessageMemory memory, long sequence, boolean
     @Override
     public void drop() {
         memory.release(slot);
+    }
+
+    @Override
+    public void audit(StateAudit audit) {
+        audit.addSlot(slot);
     }
 }

@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.destination.Intake;
 import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.StateAudit;
 import io.epona.broker.transaction.Range;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -40,6 +41,9 @@ final class HeldWork {
 
         /** The client does not want it any more, or says it again. */
         void drop();
+
+        /** Adds the references that it holds, if any. */
+        default void audit(StateAudit audit) {}
     }
 
     /** Who does it. */
@@ -130,5 +134,9 @@ final class HeldWork {
         stopWaiting();
         line.forEach(held -> held.step().drop());
         line.clear();
+    }
+
+    void audit(StateAudit audit) {
+        line.forEach(held -> held.step().audit(audit));
     }
 }

@@ -47,21 +47,19 @@ public final class LogReferences {
 
     private void retainRun(EntryChunk chunk) {
         long kept = chunk.keptLength();
-        assert kept == sum(chunk) : "run keeps another length than its entries";
-        if (kept == 0) {
+        if (chunk.liveCount() == 0) {
             return;
         }
-        boolean isTogether =
-                kept <= Integer.MAX_VALUE && chunk.lowestPosition() >= start && chunk.highestPosition() < end;
+        boolean isTogether = chunk.lowestPosition() >= start && chunk.highestPosition() < end;
         if (!isTogether && chunk.lowestPosition() >= journal.oldestPosition()) {
             // Mostly the next runs lie there, too.
             JournalSegment segment = journal.segment(chunk.lowestPosition());
             start = segment.basePosition();
             end = start + segment.length();
-            isTogether = kept <= Integer.MAX_VALUE && chunk.highestPosition() < end;
+            isTogether = chunk.highestPosition() < end;
         }
         if (isTogether) {
-            journal.retain(chunk.lowestPosition(), (int) kept);
+            journal.addReferences(chunk.lowestPosition(), chunk.liveCount(), kept);
             return;
         }
         for (int i = 0; i < chunk.size(); i++) {
@@ -69,13 +67,5 @@ public final class LogReferences {
                 retain(chunk, i);
             }
         }
-    }
-
-    private static long sum(EntryChunk chunk) {
-        long sum = 0;
-        for (int i = 0; i < chunk.size(); i++) {
-            sum += chunk.isGone(i) ? 0 : chunk.share(i);
-        }
-        return sum;
     }
 }

@@ -4,11 +4,17 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongCounterMap;
 
 /**
  * Messages that are in memory and nowhere else: non-persistent ones, and those of open transactions. Each is in a slot with
- * a count of those who refer to it. Arrays of common lengths are used again.
+ * a reference count. Slots, and arrays of common lengths, are reused.
+ *
+ * <p>A message is named by a handle: its slot in the low 32 bits, the slot's generation above. Releasing the last reference
+ * advances the generation, so a stale handle throws {@link IllegalStateException} instead of naming the slot's next message.
+ * A handle is never negative.
  */
 public final class MessageMemory {
     private static final int MIN_CLASS_SHIFT = 8;
@@ -20,6 +26,7 @@ public final class MessageMemory {
     private byte[][] contents = new byte[256][];
     private int[] lengths = new int[256];
     private int[] references = new int[256];
+    private int[] generations = new int[256];
     private int[] freeSlots = new int[256];
     private int freeCount;
     private int slotCount;
@@ -57,8 +64,8 @@ public final class MessageMemory {
         return used >= 2 * limit;
     }
 
-    /** Copies a message into a slot, with one reference. */
-    public int store(DirectBuffer buffer, int offset, int length) {
+    /** Copies a message into a slot, with one reference, and returns its handle. */
+    public long store(DirectBuffer buffer, int offset, int length) {
         int slot = takeSlot();
         byte[] content = allocate(length);
         buffer.getBytes(offset, content, 0, length);
@@ -66,20 +73,21 @@ public final class MessageMemory {
         lengths[slot] = length;
         references[slot] = 1;
         used += content.length;
-        return slot;
+        return handle(slot);
     }
 
     /** Adds references to a slot. */
-    public void retain(int slot, int count) {
-        references[slot] += count;
+    public void retain(long handle, int count) {
+        references[slot(handle)] += count;
     }
 
     /** Drops a reference; with the last one the message is gone. */
-    public void release(int slot) {
-        assert references[slot] > 0 : "slot not in use: " + slot;
+    public void release(long handle) {
+        int slot = slot(handle);
         if (--references[slot] == 0) {
             byte[] content = contents[slot];
             contents[slot] = null;
+            generations[slot] = generations[slot] + 1 & Integer.MAX_VALUE;
             used -= content.length;
             recycle(content);
             if (freeCount == freeSlots.length) {
@@ -90,13 +98,49 @@ public final class MessageMemory {
     }
 
     /** The array that starts with the message; it may be longer. */
-    public byte[] content(int slot) {
-        return contents[slot];
+    public byte[] content(long handle) {
+        return contents[slot(handle)];
     }
 
     /** Length of the message. */
-    public int length(int slot) {
-        return lengths[slot];
+    public int length(long handle) {
+        return lengths[slot(handle)];
+    }
+
+    private long handle(int slot) {
+        return (long) generations[slot] << Integer.SIZE | slot;
+    }
+
+    private int slot(long handle) {
+        int slot = (int) handle;
+        if (handle(slot) != handle) {
+            throw new IllegalStateException("stale reference to a released memory slot: slot=" + slot + " generation="
+                    + (handle >>> Integer.SIZE) + " currentGeneration=" + generations[slot]);
+        }
+        return slot;
+    }
+
+    /**
+     * Reports each slot whose reference count differs from the expected one, and a wrong byte total.
+     *
+     * @param expected reference counts by handle; emptied by this call
+     */
+    void audit(Long2LongCounterMap expected, Consumer<String> report) {
+        long length = 0;
+        for (int slot = 0; slot < slotCount; slot++) {
+            long count = expected.remove(handle(slot));
+            if (count != references[slot]) {
+                report.accept("memory slot references differ: slot=" + slot + " live=" + references[slot]
+                        + " recomputed=" + count);
+            }
+            length += contents[slot] == null ? 0 : contents[slot].length;
+        }
+        expected.forEach((handle, count) ->
+                report.accept("stale reference to a released memory slot: slot=" + (int) handle + " count=" + count));
+        expected.clear();
+        if (length != used) {
+            report.accept("memory use differs: live=" + used + " recomputed=" + length);
+        }
     }
 
     private int takeSlot() {
@@ -107,6 +151,7 @@ public final class MessageMemory {
             contents = Arrays.copyOf(contents, slotCount * 2);
             lengths = Arrays.copyOf(lengths, slotCount * 2);
             references = Arrays.copyOf(references, slotCount * 2);
+            generations = Arrays.copyOf(generations, slotCount * 2);
         }
         return slotCount++;
     }

@@ -7,6 +7,7 @@ import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.MessageMemory;
 import io.epona.broker.store.Recorded;
+import io.epona.broker.store.StateAudit;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -201,5 +202,10 @@ public final class BranchStore implements Recorded {
 
     private static void write(BranchOutcomes.Entry outcome, EffectWriter to) {
         new BranchEffects(to).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
+    }
+
+    /** Adds what the branches have sent and consumed. */
+    public void audit(StateAudit audit) {
+        byXid.values().forEach(branch -> branch.work().audit(audit));
     }
 }

@@ -9,6 +9,7 @@ import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
+import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
 
 /**
  * What the parts of a branch have done so far: the messages that they sent, which are in memory or in the journal and
@@ -26,7 +27,7 @@ public final class BranchWork {
     private final MessageMemory memory;
     private final LargeTransactions transactions;
     private final NioBuffer content = new NioBuffer();
-    private final IntArrayList slots = new IntArrayList();
+    private final LongArrayList slots = new LongArrayList();
     private final List<Send> sends = new ArrayList<>();
     /** What was sent behind that, and was too much for memory. */
     private final List<Large> larges = new ArrayList<>();
@@ -60,9 +61,9 @@ public final class BranchWork {
     }
 
     /** Takes over a slot of the memory. */
-    public void addSent(int slot, Send send) {
+    public void addSent(long slot, Send send) {
         assert larges.isEmpty() : "what is in the journal comes last";
-        slots.addInt(slot);
+        slots.addLong(slot);
         sends.add(send);
         memoryLength += memory.length(slot);
     }
@@ -133,21 +134,21 @@ public final class BranchWork {
 
     public int consumedCount() {
         int count = 0;
-        for (LockedMessages messages : consumed.values()) {
+        for (LockedMessages messages : consumed().values()) {
             count += messages.count();
         }
         return count;
     }
 
     boolean holds(MessageQueue queue, long messageNumber) {
-        LockedMessages messages = consumed.get(queue);
+        LockedMessages messages = consumed().get(queue);
         return messages != null && messages.contains(messageNumber);
     }
 
     /** Shows what is in memory. */
     void forEachSent(SentVisitor visitor) {
         for (int i = 0; i < slots.size(); i++) {
-            int slot = slots.getInt(i);
+            long slot = slots.getLong(i);
             content.wrap(memory.content(slot));
             visitor.onSent(new StoredMessage(content, 0, memory.length(slot)), sends.get(i));
         }
@@ -162,7 +163,7 @@ public final class BranchWork {
     /** It has taken effect, or what was consumed has been given back. */
     public void clear() {
         for (int i = 0; i < slots.size(); i++) {
-            memory.release(slots.getInt(i));
+            memory.release(slots.getLong(i));
         }
         slots.clear();
         sends.clear();
@@ -176,5 +177,15 @@ public final class BranchWork {
     void undo(Returns returns) {
         consumed().forEach(returns::putBack);
         clear();
+    }
+
+    void audit(StateAudit audit) {
+        slots.forEachLong(audit::addSlot);
+        larges.forEach(large -> large.transaction().audit(audit));
+        consumed.forEach((queue, messages) -> {
+            if (!queue.isDiscarded()) {
+                messages.forEach(audit::addInFlight);
+            }
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.destination.Target;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.StateAudit;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -109,5 +110,9 @@ public final class LargeTransaction {
             }
         }
         return null;
+    }
+
+    void audit(StateAudit audit) {
+        parts.forEach(part -> audit.addQueue(part.messages()));
     }
 }

@@ -15,6 +15,7 @@ import io.epona.broker.store.MessageRecord;
 import io.epona.broker.store.PendingEffects;
 import io.epona.broker.store.PendingEffects.PendingFields;
 import io.epona.broker.store.Recorded;
+import io.epona.broker.store.StateAudit;
 import io.epona.broker.transaction.LargeTransaction.Part;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,10 @@ public final class LargeTransactions implements Recorded {
     /** Drops the messages of a transaction that takes no effect. */
     void rollBack(LargeTransaction transaction) {
         byNumber.remove(transaction.number());
-        transaction.parts().forEach(part -> part.messages().forEach(references::release));
+        for (Part part : transaction.parts()) {
+            part.messages().forEach(references::release);
+            part.messages().retire();
+        }
     }
 
     /** A transaction in progress was committed; see {@link #noteCommitted}. */
@@ -205,6 +209,15 @@ public final class LargeTransactions implements Recorded {
         for (Part part : transaction.parts()) {
             if (part.destination() == record.destination()) {
                 part.messages().show(record.number(), priority, relocation);
+            }
+        }
+    }
+
+    /** Reports transactions that no session or branch has added to the audit: their segments would never be dropped. */
+    public void audit(StateAudit audit) {
+        for (LargeTransaction transaction : byNumber.values()) {
+            if (!transaction.parts().stream().allMatch(part -> audit.has(part.messages()))) {
+                audit.report("large transaction has no owner: transaction=" + transaction.number());
             }
         }
     }

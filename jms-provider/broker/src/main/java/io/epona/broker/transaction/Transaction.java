@@ -4,6 +4,7 @@ import io.epona.broker.destination.Sender;
 import io.epona.broker.destination.Target;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
+import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
@@ -11,14 +12,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
 
 /** The sends of a session's transaction in progress: in memory, or in the journal if they are too many for that. */
 public final class Transaction {
     private final TransactionSpace space;
     private final MessageMemory memory;
     private final NioBuffer content = new NioBuffer();
-    private final IntArrayList slots = new IntArrayList();
+    private final LongArrayList slots = new LongArrayList();
     private final List<Target> targets = new ArrayList<>();
     /** What is in the journal: all or nothing; null for nothing. */
     private LargeTransaction large;
@@ -53,7 +54,7 @@ public final class Transaction {
         } else if (large != null) {
             space.large().store(large, target, message);
         } else {
-            slots.addInt(memory.store(message.buffer(), message.offset(), message.length()));
+            slots.addLong(memory.store(message.buffer(), message.offset(), message.length()));
             targets.add(target);
         }
     }
@@ -78,7 +79,7 @@ public final class Transaction {
     }
 
     private StoredMessage stored(int i) {
-        int slot = slots.getInt(i);
+        long slot = slots.getLong(i);
         content.wrap(memory.content(slot));
         return new StoredMessage(content, 0, memory.length(slot));
     }
@@ -159,7 +160,7 @@ public final class Transaction {
     /** Hands its sends over to a branch. */
     void moveTo(BranchWork work, Sender sender) {
         for (int i = 0; i < slots.size(); i++) {
-            work.addSent(slots.getInt(i), new BranchWork.Send(targets.get(i), sender));
+            work.addSent(slots.getLong(i), new BranchWork.Send(targets.get(i), sender));
         }
         slots.clear();
         targets.clear();
@@ -189,9 +190,17 @@ public final class Transaction {
 
     private void releaseSlots() {
         for (int i = 0; i < slots.size(); i++) {
-            memory.release(slots.getInt(i));
+            memory.release(slots.getLong(i));
         }
         slots.clear();
         targets.clear();
+    }
+
+    /** Adds the references of its sends. */
+    public void audit(StateAudit audit) {
+        slots.forEachLong(audit::addSlot);
+        if (large != null) {
+            large.audit(audit);
+        }
     }
 }

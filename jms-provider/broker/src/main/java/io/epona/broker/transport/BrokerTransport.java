@@ -238,6 +238,9 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
      */
     private void endAll(ErrorCode code, String reason) {
         List<ClientPeer> last = List.copyOf(peers);
+        guard(() -> {
+            assert core.audit().isEmpty() : "audit failed: " + core.audit();
+        });
         core.stop(code, reason);
         // The core knows only who has introduced itself.
         last.forEach(ClientPeer::close);

@@ -183,7 +183,7 @@ class TimedQueueTest {
         add(1, PRIORITY, 100, 0);
         add(2, 9, 0, 50);
 
-        queue.forgetDeadlines();
+        queue.retire();
 
         assertNull(deadlines.pollDue(1_000));
     }

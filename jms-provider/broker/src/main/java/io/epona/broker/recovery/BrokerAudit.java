@@ -1,0 +1,56 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.destination.Destinations;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.StateAudit;
+import io.epona.journal.Journal;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Walks everything in the broker's state that holds references, for a {@link StateAudit}. */
+public final class BrokerAudit {
+    private final BrokerState state;
+    private final Journal journal;
+    private final List<MessageQueue> nameless;
+
+    /** @param nameless the queues that recovery found messages of, but no record that creates them */
+    public BrokerAudit(BrokerState state, Journal journal, List<MessageQueue> nameless) {
+        this.state = state;
+        this.journal = journal;
+        this.nameless = nameless;
+    }
+
+    /**
+     * Returns the discrepancies, none if the state is consistent.
+     *
+     * @param clients adds what connections hold
+     */
+    public List<String> run(Consumer<StateAudit> clients) {
+        StateAudit audit = new StateAudit(journal, state.stores().memory());
+        try {
+            addDestinations(audit);
+            state.branches().audit(audit);
+            clients.accept(audit);
+        } catch (IllegalStateException e) {
+            // A stale handle throws when it is resolved, and the counts would be incomplete.
+            return List.of(e.getMessage());
+        }
+        state.large().audit(audit);
+        return audit.finish();
+    }
+
+    private void addDestinations(StateAudit audit) {
+        Destinations destinations = state.destinations();
+        destinations.durableQueues().forEach(audit::addQueue);
+        destinations.temporaries().forEachQueue(audit::addQueue);
+        nameless.forEach(audit::addQueue);
+        for (Topic topic : destinations.topics()) {
+            topic.ownSubscriptions().forEach(audit::addQueue);
+        }
+        // Every other way to a queue must lead to one of these.
+        destinations.queues().forEach(audit::checkKnown);
+        destinations.subscriptions().forEach(subscription -> audit.checkKnown(subscription.queue()));
+        destinations.topics().forEach(topic -> topic.subscriptions().forEach(audit::checkKnown));
+    }
+}
