@@ -8,6 +8,7 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.HeldFile;
 import io.epona.broker.replica.LeftBehindException;
 import io.epona.broker.replica.Place;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.cluster.NodeState.Phase;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -151,6 +152,16 @@ public final class AeronAgreement implements Agreement {
         public void standAside() {
             onEnded();
         }
+
+        @Override
+        public int activeEffectsVersion() {
+            return member.activeEffectsVersion();
+        }
+
+        @Override
+        public void onCommonEffectsVersion(int version) {
+            member.onCommonEffectsVersion(version);
+        }
     }
 
     @Override
@@ -174,6 +185,12 @@ public final class AeronAgreement implements Agreement {
         @Override
         public NodeHealth health() {
             return watch.own();
+        }
+
+        @Override
+        public NodeFormat format() {
+            return new NodeFormat(
+                    EffectsFormat.SUPPORTED, isJoined ? member.activeEffectsVersion() : NodeFormat.NOT_OPEN);
         }
 
         @Override
@@ -326,6 +343,10 @@ public final class AeronAgreement implements Agreement {
             proposals.drop();
             leadingTerm = term.isLeader() ? term.number() : NOT_LEADING;
             member.onTerm(term.number(), term.isLeader());
+            if (term.isLeader()) {
+                // A new cluster should activate its effects version before clients arrive.
+                watch.wake();
+            }
         } else if (event instanceof Events.Batch batch) {
             received.wrap(batch.bytes());
             member.onBatch(batch.place(), received, 0, batch.bytes().length, batch.logPosition());

@@ -14,6 +14,13 @@ public record ClusterMember(String host, int port) {
     private static final int CATCH_UP = 3;
     private static final int ARCHIVE = 4;
 
+    /** The member with this {@code HOST:PORT} for consensus, as Aeron reports it. */
+    static ClusterMember ofConsensusEndpoint(String endpoint) {
+        int colon = endpoint.lastIndexOf(':');
+        return new ClusterMember(
+                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)) - CONSENSUS);
+    }
+
     /** As it is configured. */
     String text() {
         return host + ":" + port;

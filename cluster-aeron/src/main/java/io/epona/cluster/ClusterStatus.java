@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,7 +28,12 @@ public record ClusterStatus(int node, int leader, List<Member> members) {
      * @param logPosition how much of the common log it has
      * @param silentMs since when it has said nothing of that
      */
-    public record Member(int number, String address, long term, long logPosition, long silentMs) {}
+    public record Member(int number, String address, long term, long logPosition, long silentMs) {
+        /** Asks the node for its effects versions; empty if it does not respond within 1.5 s. */
+        public Optional<NodeFormat> askFormat() {
+            return NodeCall.format(io.epona.cluster.ClusterMember.ofConsensusEndpoint(address));
+        }
+    }
 
     /** Whether the node that was asked leads, so that it knows of the others. */
     public boolean isOfLeader() {

@@ -68,6 +68,16 @@ final class NodeCall implements AutoCloseable {
         }
     }
 
+    /** The effects versions that a node advertises; empty if it does not respond. */
+    static Optional<NodeFormat> format(ClusterMember member) {
+        try (NodeCall call = new NodeCall(member, NodePort.ASK_FORMAT)) {
+            return Optional.of(NodeFormat.read(call.in));
+        } catch (IOException e) {
+            LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
     /**
      * Fetches the files of a node.
      *

@@ -26,6 +26,8 @@ final class NodePort implements AutoCloseable {
     static final int ASK_FILES = 2;
     /** Earlier versions answer as to {@link #ASK_STATE}. */
     static final int ASK_HEALTH = 3;
+    /** Likewise. */
+    static final int ASK_FORMAT = 4;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(NodePort.class);
     private static final int ASK_TIMEOUT_MS = 5_000;
@@ -44,6 +46,8 @@ final class NodePort implements AutoCloseable {
         default NodeHealth health() {
             return NodeHealth.UNKNOWN;
         }
+
+        NodeFormat format();
 
         /** Keeps its files as they are until {@link #release}. */
         Held hold() throws IOException;
@@ -123,6 +127,7 @@ final class NodePort implements AutoCloseable {
             switch (in.readUnsignedByte()) {
                 case ASK_FILES -> give(out);
                 case ASK_HEALTH -> node.health().write(out);
+                case ASK_FORMAT -> node.format().write(out);
                 default -> node.state().write(out);
             }
             out.flush();

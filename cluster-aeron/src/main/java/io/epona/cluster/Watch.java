@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.broker.store.EffectsFormat;
 import io.epona.cluster.NodeState.Phase;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after what the nodes cannot agree on: whether enough of them are there and have room on their disks, and whether all
- * have the same settings. A node without room stands aside while a majority has some; if none has, the leader takes no more
+ * Looks after what the nodes cannot agree on: whether enough of them are there and have room on their disks, whether all have the
+ * same settings, and which effects version all support. A node without room stands aside while a majority has some; if none has, the leader takes no more
  * messages, so that those which consume them can go on. On a thread of its own, since it waits for nodes that do not answer.
  */
 final class Watch {
@@ -30,6 +31,7 @@ final class Watch {
     private final NodeSpace space;
     private final Supplier<Map<String, Integer>> terms;
     private final Thread thread = new Thread(this::run, "epona-cluster-watch");
+    private final FormatPoll formats;
     private long differingNs;
     private final Notice trouble = new Notice();
     private final Notice loneliness = new Notice();
@@ -50,6 +52,12 @@ final class Watch {
 
         /** Leaves the cluster until there is room. */
         void standAside();
+
+        /** The effects version of its journal. */
+        int activeEffectsVersion();
+
+        /** Every member has just advertised this effects version or a higher one. */
+        void onCommonEffectsVersion(int version);
     }
 
     /** @param terms what the node says of its settings */
@@ -58,6 +66,7 @@ final class Watch {
         this.node = node;
         this.space = space;
         this.terms = terms;
+        formats = new FormatPoll(settings);
         thread.setDaemon(true);
     }
 
@@ -67,6 +76,11 @@ final class Watch {
 
     void close() {
         isClosed = true;
+        wake();
+    }
+
+    /** Starts the next round at once. */
+    void wake() {
         LockSupport.unpark(thread);
     }
 
@@ -105,6 +119,9 @@ final class Watch {
         if (isAside && !own.isFull()) {
             isAside = false;
             LOGGER.warn("disk has room again, node comes back: usable={} {}", own.usableSpace(), space);
+        }
+        if (isLeading && node.activeEffectsVersion() < EffectsFormat.SUPPORTED) {
+            node.onCommonEffectsVersion(formats.commonVersion());
         }
         if (isLeading || own.isFull()) {
             List<NodeHealth> healths = settings.members().stream()

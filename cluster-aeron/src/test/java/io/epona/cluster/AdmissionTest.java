@@ -52,6 +52,11 @@ class AdmissionTest {
     private void open(int node, NodeState state) throws IOException {
         ports.add(NodePort.open(members.get(node), new NodePort.Node() {
             @Override
+            public NodeFormat format() {
+                return NodeFormat.BASELINE;
+            }
+
+            @Override
             public NodeState state() {
                 return state;
             }

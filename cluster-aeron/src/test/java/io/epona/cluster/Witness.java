@@ -3,18 +3,19 @@ package io.epona.cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.HeldFile;
 import io.epona.broker.replica.Place;
+import io.epona.broker.store.EffectsFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.DirectBuffer;
 
 /** A node that writes down what it hears of the agreement. */
 class Witness implements Agreement.Member {
-    volatile int commonEffectsVersion;
     /** What was agreed, by the first number in each batch, and where the log goes on behind it. */
     final List<Heard> heard = new CopyOnWriteArrayList<>();
 
     volatile long ledTerm = -1;
     volatile long snapshot;
+    volatile int commonEffectsVersion = EffectsFormat.BASELINE;
     volatile Throwable failure;
     /** Holds up the agreement's thread with each batch. */
     volatile Runnable burden = () -> {};
@@ -23,6 +24,11 @@ class Witness implements Agreement.Member {
 
     List<Integer> numbers() {
         return heard.stream().map(Heard::number).toList();
+    }
+
+    @Override
+    public int activeEffectsVersion() {
+        return commonEffectsVersion;
     }
 
     @Override

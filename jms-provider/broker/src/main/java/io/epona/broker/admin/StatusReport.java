@@ -8,6 +8,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.Sheet;
 import io.epona.broker.session.Connections;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.MessageMemory;
 import io.epona.broker.transaction.Branch;
 import io.epona.journal.Journal;
@@ -39,6 +40,8 @@ final class StatusReport implements Report {
             "journalSegmentBytes",
             "diskFreeBytes",
             "diskFull",
+            "effectsVersion",
+            "supportedEffectsVersion",
             "syncNs",
             "failedRequests",
             "limited");
@@ -112,6 +115,8 @@ final class StatusReport implements Report {
                 isDurable ? journal.segmentLength() : 0L,
                 isDurable ? journal.usableSpace() : 0L,
                 journal.isFull(),
+                (long) state.effects().format().active(),
+                (long) EffectsFormat.SUPPORTED,
                 journal.syncTimes().sumNs(),
                 connections.failedRequestCount(),
                 exits.limited());

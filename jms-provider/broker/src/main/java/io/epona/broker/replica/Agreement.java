@@ -86,6 +86,9 @@ public interface Agreement extends AutoCloseable {
         /** They need not be kept any more; whether they were until now. */
         boolean releaseFiles();
 
+        /** The highest effects version in this node's journal. Any thread; never blocks. */
+        int activeEffectsVersion();
+
         /** Every member has just advertised this effects version or a higher one. Any thread. */
         void onCommonEffectsVersion(int version);
 

@@ -1,7 +1,9 @@
 package io.epona.broker.replica;
 
+import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.store.CheckpointSink;
 import io.epona.broker.store.EffectSink;
+import io.epona.broker.store.EffectsFormat;
 import io.epona.journal.CheckpointBlock;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
@@ -12,9 +14,11 @@ import io.epona.journal.RecoveryHandler;
 final class Progress implements RecoveryHandler {
     private final RecoveryHandler broker;
     private final AgreedRecord agreed = new AgreedRecord();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final LogMarks marks;
     private Place place = Place.START;
     private long logPosition;
+    private volatile int effectsVersion = EffectsFormat.BASELINE;
 
     Progress(RecoveryHandler broker, LogMarks marks) {
         this.broker = broker;
@@ -28,6 +32,18 @@ final class Progress implements RecoveryHandler {
     /** Where the common log goes on that the nodes have agreed on, or a little before. */
     long logPosition() {
         return logPosition;
+    }
+
+    /** The highest version of a record so far, which is the active one. Any thread. */
+    int effectsVersion() {
+        return effectsVersion;
+    }
+
+    /** Notes the version of a record. */
+    void onVersion(int version) {
+        if (version > effectsVersion) {
+            effectsVersion = version;
+        }
     }
 
     LogMarks marks() {
@@ -50,6 +66,7 @@ final class Progress implements RecoveryHandler {
 
     @Override
     public void onRecord(RecordView view) {
+        onVersion(view.version());
         if (view.type() == AgreedRecord.TYPE) {
             agreed.read(view.buffer(), view.offset());
             place = agreed.place();
@@ -63,14 +80,12 @@ final class Progress implements RecoveryHandler {
     @Override
     public boolean onCheckpoint(CheckpointReader reader) {
         return broker.onCheckpoint(new CheckpointReader() {
-            private boolean isBegun;
-
             @Override
             public boolean next(CheckpointBlock block) {
                 boolean isThere = reader.next(block);
-                if (isThere && !isBegun) {
-                    isBegun = true;
+                if (isThere) {
                     CheckpointSink.read(block, (type, buffer, offset) -> {
+                        onVersion(header.wrap(buffer, offset).version());
                         if (type == AgreedRecord.TYPE) {
                             agreed.read(buffer, offset);
                             place = agreed.place();

@@ -52,6 +52,9 @@ public final class Replica implements Agreement.Member, AutoCloseable {
 
     private long snapshotLogPosition;
     private long syncedLogPosition;
+    /** Of the journal that was opened last; null before the first. */
+    private volatile Progress progress;
+
     private volatile int commonEffectsVersion = EffectsFormat.BASELINE;
     private final ClusterClock clock;
 
@@ -76,11 +79,11 @@ public final class Replica implements Agreement.Member, AutoCloseable {
                 throw cannotJoin(e);
             }
         }
-        Progress progress = new Progress(onRecovered, new LogMarks(config.segmentLength() / MARKS_PER_SEGMENT));
-        SegmentJournal files = SegmentJournal.open(config, progress, new FilesListener());
+        Progress recovered = new Progress(onRecovered, new LogMarks(config.segmentLength() / MARKS_PER_SEGMENT));
+        SegmentJournal files = SegmentJournal.open(config, recovered, new FilesListener());
         Journal journal = null;
         try {
-            journal = follow(new Standby(config.directory(), files, onRecovered, progress, clock), listener);
+            journal = follow(new Standby(config.directory(), files, onRecovered, recovered, clock), listener);
             return journal;
         } finally {
             if (journal == null) {
@@ -103,7 +106,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     private synchronized Journal follow(Standby newStandby, DurabilityListener listener) throws JournalOpenException {
-        Progress progress = newStandby.progress();
+        progress = newStandby.progress();
         LOGGER.info("node follows: place={} logPosition={}", progress.place(), progress.logPosition());
         standby = newStandby;
         notifyAll();
@@ -150,6 +153,12 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     /** What a broker on this node goes by. */
     public EpochClock clock() {
         return clock;
+    }
+
+    @Override
+    public int activeEffectsVersion() {
+        Progress current = progress;
+        return current == null ? EffectsFormat.BASELINE : current.effectsVersion();
     }
 
     /** The highest effects version that all members have advertised since this node was elected. Never blocks. */

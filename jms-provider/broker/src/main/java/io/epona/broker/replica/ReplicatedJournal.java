@@ -84,6 +84,7 @@ final class ReplicatedJournal implements Journal {
     @Override
     public MutableDirectBuffer claim(int type, int version, int length) {
         claimed = files.claim(type, version, length);
+        progress.onVersion(version);
         claimedType = type;
         claimedVersion = version;
         claimedLength = length;

@@ -1,6 +1,7 @@
 package io.epona.broker.replica;
 
 import io.epona.broker.store.JournalSink;
+import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
@@ -76,6 +77,9 @@ final class Standby {
         batch.wrap(buffer, offset, length);
         clock.hear(batch.timeMs());
         while (batch.next()) {
+            // Before the record is stored, so that the journal stays one that this release opens.
+            UnsupportedFormatException.check(batch.version());
+            progress.onVersion(batch.version());
             MutableDirectBuffer record = files.claim(batch.type(), batch.version(), batch.length());
             record.putBytes(files.claimOffset(), batch.buffer(), batch.offset(), batch.length());
             files.read(files.commit(batch.endsGroup()), view);

@@ -1,6 +1,7 @@
 package io.epona.server.cluster;
 
 import io.epona.cluster.ClusterStatus;
+import io.epona.cluster.NodeFormat;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
@@ -14,7 +15,9 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Asks a node on this machine which one leads. The one that leads also tells how far each is behind, in bytes,",
-            "and for how long it has been silent."
+            "and for how long it has been silent. Also shows the active effects version, and the highest that each node supports."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
@@ -66,48 +69,68 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
         }
+        List<Optional<NodeFormat>> formats =
+                status.members().stream().map(ClusterStatus.Member::askFormat).toList();
         PrintWriter out = spec.commandLine().getOut();
         if (isJson) {
-            out.println(Json.of(fields(status)));
+            out.println(Json.of(fields(status, formats)));
         } else {
             out.println(status.leader() < 0 ? "no node leads" : "node " + status.leader() + " leads");
-            table(status).lines().forEach(out::println);
+            table(status, formats).lines().forEach(out::println);
+            activeVersion(formats).ifPresent(version -> out.println("effects version " + version + " is active"));
         }
         out.flush();
         return status.leader() < 0 ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    private static Table table(ClusterStatus status) {
+    /** The highest that any node reports: a follower may not have the activation yet. */
+    private static Optional<Long> activeVersion(List<Optional<NodeFormat>> formats) {
+        return formats.stream()
+                .flatMap(Optional::stream)
+                .filter(format -> format.active() != NodeFormat.NOT_OPEN)
+                .map(format -> (long) format.active())
+                .max(Long::compare);
+    }
+
+    private static Table table(ClusterStatus status, List<Optional<NodeFormat>> formats) {
         Table table = status.isOfLeader()
-                ? new Table("node", "address", "behind", "silent ms")
-                : new Table("node", "address");
+                ? new Table("node", "address", "behind", "silent ms", "supports")
+                : new Table("node", "address", "supports");
         for (ClusterStatus.Member member : status.members()) {
+            String supported = formats.get(member.number())
+                    .map(format -> Integer.toString(format.supported()))
+                    .orElse("unknown");
             if (!status.isOfLeader()) {
-                table.add(member.number(), member.address());
+                table.add(member.number(), member.address(), supported);
             } else {
-                boolean isSelf = member.number() == status.node();
-                table.add(member.number(), member.address(), status.lag(member), isSelf ? 0L : member.silentMs());
+                long silentMs = member.number() == status.node() ? 0L : member.silentMs();
+                table.add(member.number(), member.address(), status.lag(member), silentMs, supported);
             }
         }
         return table;
     }
 
-    private static Map<String, Object> fields(ClusterStatus status) {
+    private static Map<String, Object> fields(ClusterStatus status, List<Optional<NodeFormat>> formats) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", (long) status.node());
         fields.put("leader", (long) status.leader());
         fields.put("majority", status.leader() >= 0);
+        activeVersion(formats).ifPresent(version -> fields.put("effectsVersion", version));
         fields.put(
                 "members",
-                status.members().stream().map(member -> fields(status, member)).toList());
+                status.members().stream()
+                        .map(member -> fields(status, member, formats.get(member.number())))
+                        .toList());
         return fields;
     }
 
-    private static Map<String, Object> fields(ClusterStatus status, ClusterStatus.Member member) {
+    private static Map<String, Object> fields(
+            ClusterStatus status, ClusterStatus.Member member, Optional<NodeFormat> format) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", (long) member.number());
         fields.put("address", member.address());
         fields.put("role", member.number() == status.leader() ? "leader" : "follower");
+        format.ifPresent(known -> fields.put("supportedEffectsVersion", (long) known.supported()));
         if (status.isOfLeader()) {
             fields.put("term", member.term());
             fields.put("logPosition", member.logPosition());

@@ -114,6 +114,14 @@ public enum Metric {
     DISK_FREE(Of.BROKER, "disk_free_bytes", "diskFreeBytes", "that the journal's disk has left"),
     /** Full disk. */
     DISK_FULL(Of.BROKER, "disk_full", "diskFull", "1 while messages are refused for lack of disk space"),
+    /** Active format. */
+    EFFECTS_VERSION(Of.BROKER, "effects_version", "effectsVersion", "the active version of the journal's records"),
+    /** Supported format. */
+    EFFECTS_SUPPORTED(
+            Of.BROKER,
+            "effects_supported_version",
+            "supportedEffectsVersion",
+            "the highest that this release supports; above the active one while a cluster is being upgraded"),
     /** Start. */
     STARTED(Of.BROKER, "start_time_seconds", "startedMs", "when the broker was started, since 1970");
 

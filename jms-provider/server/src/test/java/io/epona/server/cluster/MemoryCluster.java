@@ -68,6 +68,12 @@ public final class MemoryCluster {
         all.stream().filter(node -> node.member != null).forEach(node -> node.member.onCommonEffectsVersion(version));
     }
 
+    /** The effects version of a node's journal, 0 before the node has joined. */
+    synchronized int activeEffectsVersion(int node) {
+        Agreement.Member member = nodes.get(node).member;
+        return member == null ? 0 : member.activeEffectsVersion();
+    }
+
     /** How many bytes were agreed on. */
     synchronized long length() {
         return length;

@@ -1,0 +1,122 @@
+package io.epona.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.store.EffectsFormat;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cli.CliRun;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster in memory in which, at first, a node supports the baseline effects version only. */
+class FormatGuardTest {
+    private static final int SEGMENT_LENGTH = 65_536;
+
+    @TempDir
+    private Path directory;
+
+    private final MemoryCluster cluster = new MemoryCluster(new Random(7));
+    private MemoryNodes nodes;
+
+    @BeforeEach
+    void startNodes() throws IOException {
+        cluster.advertise(EffectsFormat.BASELINE);
+        nodes = new MemoryNodes(
+                directory, cluster, builder -> builder.journal(journal -> journal.segmentLength(SEGMENT_LENGTH)));
+        nodes.elect(0);
+    }
+
+    @AfterEach
+    void stopNodes() {
+        nodes.close();
+    }
+
+    @Test
+    void shouldWriteNothingNewWhileANodeIsOlder() throws Exception {
+        passUntilCompacted();
+        nodes.elect(1);
+
+        assertEquals(EffectsFormat.BASELINE, leadersVersion());
+        nodes.awaitSame();
+        for (int node = 0; node < MemoryNodes.COUNT; node++) {
+            assertEquals(EffectsFormat.BASELINE, cluster.activeEffectsVersion(node));
+        }
+    }
+
+    @Test
+    void shouldActivateOnAllNodesWithoutTraffic() {
+        cluster.advertise(EffectsFormat.SUPPORTED);
+
+        awaitActivated();
+    }
+
+    @Test
+    void shouldKeepTheVersionThroughCompactionRestartAndFailover() throws Exception {
+        cluster.advertise(EffectsFormat.SUPPORTED);
+        awaitActivated();
+        // As when a node is down.
+        cluster.advertise(EffectsFormat.BASELINE);
+        passUntilCompacted();
+        nodes.awaitSame();
+
+        for (int node : new int[] {1, 0}) {
+            nodes.node(node).close();
+            // The only effect by which releases without the guard notice a newer version.
+            assertTrue(hasActivation(node), "node " + node);
+            nodes.start(node);
+            nodes.elect(node);
+            assertEquals(EffectsFormat.SUPPORTED, leadersVersion());
+        }
+    }
+
+    private void awaitActivated() {
+        MemoryNodes.await(
+                () -> IntStream.range(0, MemoryNodes.COUNT)
+                        .allMatch(node -> cluster.activeEffectsVersion(node) == EffectsFormat.SUPPORTED),
+                "all nodes have activated the version");
+    }
+
+    /** Sends and receives until all nodes have dropped their first segment. */
+    private void passUntilCompacted() {
+        try (JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("passing"));
+            MemoryNodes.await(
+                    () -> {
+                        context.createProducer().send(context.createQueue("passing"), new byte[SEGMENT_LENGTH / 4]);
+                        assertNotNull(consumer.receive(30_000));
+                        return IntStream.range(0, MemoryNodes.COUNT)
+                                .noneMatch(
+                                        node -> Files.exists(nodes.journal(node).resolve("0000000000000000.epj")));
+                    },
+                    "first segments are dropped");
+        }
+    }
+
+    private boolean hasActivation(int node) {
+        return CliRun.run("", "journal", "dump", nodes.directory(node).toString()).out().stream()
+                .anyMatch(line -> line.contains("FormatActivated"));
+    }
+
+    private long leadersVersion() throws JMSException {
+        List<Long> versions = new ArrayList<>();
+        try (EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
+            admin.forEachRow("status", "", row -> versions.add((Long) row.get("effectsVersion")));
+        }
+        return versions.get(0);
+    }
+}
