@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/wire-protocol.md says what each one means.
      A field is only ever added at the end of a block, with sinceVersion; an id is never used again. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="12" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="13" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -21,6 +21,8 @@
             <type name="length" primitiveType="uint32" maxValue="1073741824" />
             <type name="varData" primitiveType="uint8" length="0" />
         </composite>
+        <!-- CRC-32C of an encoded message; 0 if there is none -->
+        <type name="checksum" primitiveType="int32" presence="optional" nullValue="0" />
         <enum name="DestinationKind" encodingType="uint8">
             <validValue name="NONE">0</validValue>
             <validValue name="QUEUE">1</validValue>
@@ -161,6 +163,7 @@
         <field name="session" id="1" type="uint32" />
         <field name="transacted" id="2" type="uint8" />
         <field name="sequence" id="3" type="int64" />
+        <field name="checksum" id="5" type="checksum" sinceVersion="13" />
         <data name="message" id="4" type="data" />
     </sbe:message>
     <sbe:message name="SendConfirmed" id="14">
@@ -246,6 +249,7 @@
         <field name="flags" id="3" type="DeliveryFlags" />
         <field name="deliveryId" id="4" type="int64" />
         <field name="messageNumber" id="5" type="int64" />
+        <field name="checksum" id="7" type="checksum" sinceVersion="13" />
         <data name="message" id="6" type="data" />
     </sbe:message>
     <sbe:message name="Acknowledge" id="25">
@@ -307,6 +311,7 @@
         <field name="deliveryCount" id="3" type="uint16" />
         <field name="flags" id="4" type="DeliveryFlags" />
         <field name="messageNumber" id="5" type="int64" />
+        <field name="checksum" id="7" type="checksum" sinceVersion="13" />
         <data name="message" id="6" type="data" />
     </sbe:message>
     <sbe:message name="BrowseAnswered" id="33">

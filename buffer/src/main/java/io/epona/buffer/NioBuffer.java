@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -49,6 +50,8 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     private byte[] array = EMPTY;
 
     private ByteBuffer byteBuffer;
+    /** A duplicate of {@link #byteBuffer} whose position and limit {@link #crc32c} may move; null until it is needed. */
+    private ByteBuffer window;
 
     /** Where index 0 is: in the array if there is one, else in the ByteBuffer. */
     private int base;
@@ -147,6 +150,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
         }
         if (byteBuffer != newByteBuffer) {
             byteBuffer = newByteBuffer;
+            window = null;
         }
         base = newBase;
         capacity = newCapacity;
@@ -412,6 +416,21 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
                 putByte(index + i, srcBuffer.getByte(srcIndex + i));
             }
         }
+    }
+
+    /** The CRC-32C of a range, without a copy. Duplicates a wrapped {@code ByteBuffer} without an array, once. */
+    public int crc32c(int index, int length) {
+        boundsCheck(index, length);
+        CRC32C crc = new CRC32C();
+        if (array != null) {
+            crc.update(array, base + index, length);
+        } else {
+            if (window == null) {
+                window = byteBuffer.duplicate();
+            }
+            crc.update(window.limit(base + index + length).position(base + index));
+        }
+        return (int) crc.getValue();
     }
 
     /** Orders by unsigned bytes, and a prefix before what it is a prefix of. */

@@ -18,6 +18,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.SegmentJournal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HelloEncoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -138,6 +139,7 @@ class LostProducerTest {
                     .session(1)
                     .transacted((short) 0)
                     .sequence(sequence)
+                    .checksum(MessageChecksum.NONE)
                     .putMessage(message, 0, message.length);
             say(send.encodedLength());
             core.endCycle();

@@ -1,6 +1,7 @@
 package io.epona.broker;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.BranchEnd;
@@ -191,6 +192,7 @@ final class OddFrames {
                 .session(session())
                 .transacted((short) (isTransacted ? 1 : 0))
                 .sequence(values.oneIn(5) ? 0 : values.near(sequence))
+                .checksum(MessageChecksum.NONE)
                 .putMessage(message, 0, message.length)
                 .encodedLength());
     }

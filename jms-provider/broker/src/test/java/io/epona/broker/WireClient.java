@@ -1,6 +1,7 @@
 package io.epona.broker;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.AuthenticateEncoder;
@@ -255,6 +256,7 @@ final class WireClient implements AutoCloseable {
                 .session(session)
                 .transacted((short) (isTransacted ? 1 : 0))
                 .sequence(sequence)
+                .checksum(MessageChecksum.of(message, 0, message.length))
                 .putMessage(message, 0, message.length);
         return write(frame.encodedLength());
     }

@@ -2,6 +2,7 @@ package io.epona.jms;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.BrowseAnsweredEncoder;
@@ -171,7 +172,7 @@ final class FakePeer {
         browsed.request(request).session(session).deliveryCount(1).messageNumber(messageNumber);
         browsed.flags().clear().persistent(true);
         byte[] message = FakeBroker.encoded("m" + messageNumber);
-        browsed.putMessage(message, 0, message.length);
+        browsed.checksum(MessageChecksum.of(message, 0, message.length)).putMessage(message, 0, message.length);
         write(browsed.encodedLength());
     }
 
@@ -196,7 +197,7 @@ final class FakePeer {
                 .messageNumber(delivery.messageNumber());
         encoder.flags().clear().persistent(delivery.isPersistent());
         byte[] message = delivery.message();
-        encoder.putMessage(message, 0, message.length);
+        encoder.checksum(MessageChecksum.of(message, 0, message.length)).putMessage(message, 0, message.length);
         write(encoder.encodedLength());
     }
 }

@@ -39,6 +39,8 @@ public enum ErrorCode {
     TLS_FAILED(1016),
     /** An administrator has closed the connection. */
     CLOSED_BY_ADMINISTRATOR(1017),
+    /** A message arrived with other bytes than it was sent with. */
+    DAMAGED_IN_TRANSIT(1018),
 
     /** The name or kind of a destination is not acceptable. */
     INVALID_DESTINATION(2001),

@@ -7,6 +7,7 @@ import io.epona.broker.store.MessageRecord;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.RecordView;
+import io.epona.protocol.MessageChecksum;
 import org.agrona.DirectBuffer;
 
 /** Finds the bytes of a message that a queue refers to, in the journal or in memory. */
@@ -76,6 +77,11 @@ public final class MessageReader {
 
     public int length() {
         return length;
+    }
+
+    /** The checksum to send with it. */
+    public int checksum() {
+        return MessageChecksum.of(buffer, offset, length);
     }
 
     /** Whether it outlives the broker. */

@@ -20,6 +20,7 @@ public final class Traffic {
 
     private final Exits all = new Exits();
     private final DeliveryHistory history;
+    private long damagedInTransit;
 
     public Traffic(DeliveryHistory history) {
         this.history = history;
@@ -65,6 +66,16 @@ public final class Traffic {
             at(queue).onTaken(count);
             all.onTaken(count);
         }
+    }
+
+    /** A message failed its checksum between a client and the broker, in either direction. */
+    public void onDamagedInTransit() {
+        damagedInTransit++;
+    }
+
+    /** How often that happened since the broker's start. */
+    public long damagedInTransit() {
+        return damagedInTransit;
     }
 
     /** A queue goes. What went through a subscription still counts for its topic. */

@@ -165,9 +165,13 @@ public final class ClientRequests {
         if (messageLength > Protocol.MAX_MESSAGE_LENGTH) {
             throw new ViolationException(ErrorCode.FRAME_TOO_LONG, "message too long: length=" + messageLength);
         }
-        connection
-                .session((int) send.session())
-                .send(send.sequence(), send.transacted() != 0, new StoredMessage(buffer, start, messageLength));
+        ClientSession session = connection.session((int) send.session());
+        StoredMessage message = new StoredMessage(buffer, start, messageLength, send.checksum());
+        if (message.isIntact()) {
+            session.send(send.sequence(), send.transacted() != 0, message);
+        } else {
+            DamagedSends.reject(session, send.sequence(), send.transacted() != 0, message);
+        }
     }
 
     private void acknowledge(Connection connection, AcknowledgeDecoder frame) {

@@ -33,7 +33,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
     /** A transaction of more messages leaves nothing behind that is as large. */
     private static final int KEPT_CAPACITY = 64 * 1024;
 
-    private final Service service;
+    final Service service;
     private final Connection connection;
     private final int number;
     private final long producerId;
@@ -42,7 +42,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
     private final Producers producers;
     private final OutgoingFrames frames;
     private final Throttle throttle;
-    private final ProducerCredit credit;
+    final ProducerCredit credit;
     private final HeldWork held;
     private final Int2ObjectHashMap<ClientConsumer> consumers = new Int2ObjectHashMap<>();
     private final LongArrayList removed = new LongArrayList();

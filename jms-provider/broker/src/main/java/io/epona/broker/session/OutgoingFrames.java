@@ -227,7 +227,8 @@ public final class OutgoingFrames {
         delivery.consumer(fields.consumer())
                 .deliveryCount(fields.deliveryCount())
                 .deliveryId(fields.deliveryId())
-                .messageNumber(fields.messageNumber());
+                .messageNumber(fields.messageNumber())
+                .checksum(message.checksum());
         delivery.flags()
                 .clear()
                 .persistent(fields.isPersistent())
@@ -245,7 +246,8 @@ public final class OutgoingFrames {
                 .request(request.request())
                 .session(request.session())
                 .deliveryCount(walk.chunk().deliveryCount(walk.index()) + 1)
-                .messageNumber(walk.number());
+                .messageNumber(walk.number())
+                .checksum(message.checksum());
         browsed.flags().clear().persistent(message.isPersistent());
         browsed.putMessage(message.buffer(), message.offset(), message.length());
         peer.end(HEADER + browsed.encodedLength());

@@ -127,14 +127,23 @@ public final class PeerHandler {
         if (state == State.HALF_OPEN) {
             handleHalfOpen(buffer, offset);
         } else if (header.templateId() == DisconnectDecoder.TEMPLATE_ID) {
-            become(State.CLOSED);
-            timer.cancel();
-            service.frames().disconnect(peer, null, "");
-            gate.connections().end(connection, true);
-            peer.close();
+            disconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
         } else {
             gate.requests().handle(connection, buffer, offset, length);
         }
+    }
+
+    private void disconnect(DisconnectDecoder frame) {
+        if (frame.code() == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
+            // The client resumes and gets the message again, so the connection is only detached.
+            service.deliveries().traffic().onDamagedInTransit();
+            throw new ViolationException(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
+        }
+        become(State.CLOSED);
+        timer.cancel();
+        service.frames().disconnect(peer, null, "");
+        gate.connections().end(connection, true);
+        peer.close();
     }
 
     private void handleHalfOpen(DirectBuffer buffer, int offset) {

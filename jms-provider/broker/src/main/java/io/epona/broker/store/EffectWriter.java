@@ -5,9 +5,7 @@ import io.epona.broker.effects.ConsumersDetachedEncoder;
 import io.epona.broker.effects.DestinationCreatedEncoder;
 import io.epona.broker.effects.DestinationDeletedEncoder;
 import io.epona.broker.effects.Kind;
-import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
-import io.epona.broker.effects.MessageRelocatedEncoder;
 import io.epona.broker.effects.MessagesIndexedEncoder;
 import io.epona.broker.effects.MessagesRemovedEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
@@ -23,6 +21,7 @@ import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.DirectBuffer;
@@ -41,8 +40,7 @@ public final class EffectWriter {
     private final EffectsFormat format;
     private VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final MessageAddedEncoder messageAdded = new MessageAddedEncoder();
-    private final MessageRelocatedEncoder messageRelocated = new MessageRelocatedEncoder();
+    private final MessageEffects messages = new MessageEffects(this);
     private final MessagesIndexedEncoder messagesIndexed = new MessagesIndexedEncoder();
     private final PackedEntries packed = new PackedEntries();
     private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
@@ -165,25 +163,7 @@ public final class EffectWriter {
             boolean isSpilled,
             StoredMessage message,
             boolean endsGroup) {
-        int targetsLength = MessageAddedEncoder.TargetsEncoder.HEADER_SIZE
-                + targets.size() * MessageAddedEncoder.TargetsEncoder.sbeBlockLength();
-        int length = HEADER
-                + MessageAddedEncoder.BLOCK_LENGTH
-                + targetsLength
-                + MessageAddedEncoder.messageHeaderLength()
-                + message.length();
-        MutableDirectBuffer buffer = claim(MessageAddedEncoder.TEMPLATE_ID, length);
-        messageAdded
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .number(number)
-                .producerId(origin.producerId())
-                .sequence(origin.sequence())
-                .spilled((short) (isSpilled ? 1 : 0));
-        MessageAddedEncoder.TargetsEncoder group = messageAdded.targetsCount(targets.size());
-        for (int i = 0; i < targets.size(); i++) {
-            group.next().queue(targets.getInt(i));
-        }
-        messageAdded.putMessage(message.buffer(), message.offset(), message.length());
+        messages.added(number, origin, targets, isSpilled, message);
         return commit(endsGroup);
     }
 
@@ -277,26 +257,7 @@ public final class EffectWriter {
             IntArrayList deliveryCounts,
             LongArrayList duesMs,
             StoredMessage message) {
-        int targetsLength = MessageRelocatedEncoder.TargetsEncoder.HEADER_SIZE
-                + targets.size() * MessageRelocatedEncoder.TargetsEncoder.sbeBlockLength();
-        int length = HEADER
-                + MessageRelocatedEncoder.BLOCK_LENGTH
-                + targetsLength
-                + MessageRelocatedEncoder.messageHeaderLength()
-                + message.length();
-        MutableDirectBuffer buffer = claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
-        messageRelocated
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .number(number)
-                .spilled((short) (isSpilled ? 1 : 0));
-        MessageRelocatedEncoder.TargetsEncoder group = messageRelocated.targetsCount(targets.size());
-        for (int i = 0; i < targets.size(); i++) {
-            group.next()
-                    .queue(targets.getInt(i))
-                    .deliveryCount(deliveryCounts.getInt(i))
-                    .dueMs(duesMs.getLong(i));
-        }
-        messageRelocated.putMessage(message.buffer(), message.offset(), message.length());
+        messages.relocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
         return commitAlone();
     }
 
@@ -491,6 +452,21 @@ public final class EffectWriter {
         return sink.claim(type, length);
     }
 
-    /** Where the bytes of an encoded message are. */
-    public record StoredMessage(DirectBuffer buffer, int offset, int length) {}
+    /** Where the bytes of an encoded message are, and the {@link MessageChecksum} that came with them. */
+    public record StoredMessage(DirectBuffer buffer, int offset, int length, int checksum) {
+        /** A message without a checksum; it gets one when it is stored or sent. */
+        public StoredMessage(DirectBuffer buffer, int offset, int length) {
+            this(buffer, offset, length, MessageChecksum.NONE);
+        }
+
+        /** Whether its bytes match its checksum, if it has one. */
+        public boolean isIntact() {
+            return MessageChecksum.matches(checksum, buffer, offset, length);
+        }
+
+        /** The checksum to store or send with it: never a new one in place of one that it has. */
+        public int checksumToKeep() {
+            return checksum != MessageChecksum.NONE ? checksum : MessageChecksum.of(buffer, offset, length);
+        }
+    }
 }

@@ -37,6 +37,9 @@ final class FrameReader implements FrameListener {
 
     private boolean isWelcomed;
     private boolean isEnded;
+    /** Whether a message was damaged. Later frames are dropped, since they would overtake its resend. */
+    private boolean isDamaged;
+
     private Failure reason = LOST;
 
     FrameReader(FrameLink link, Owner owner, Router router) {
@@ -81,6 +84,9 @@ final class FrameReader implements FrameListener {
 
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
+        if (isDamaged) {
+            return;
+        }
         header.wrap(buffer, offset);
         try {
             if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
@@ -88,6 +94,9 @@ final class FrameReader implements FrameListener {
             } else {
                 dispatch(buffer, offset);
             }
+        } catch (DamagedMessageException e) {
+            isDamaged = true;
+            end(new Failure(ErrorCode.DAMAGED_IN_TRANSIT, e.getMessage()));
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             onMalformed(
                     ErrorCode.MALFORMED_FRAME,

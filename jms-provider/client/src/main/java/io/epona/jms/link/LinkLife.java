@@ -50,6 +50,7 @@ final class LinkLife implements FrameReader.Owner {
     private final Dialer dialer;
     private final Resumption resumption;
     private final Heartbeats heartbeats;
+    private final ResendLimit resends = new ResendLimit();
     private Identity identity;
     private LinkState state = LinkState.NEW;
     private FrameReader reader;
@@ -264,6 +265,10 @@ final class LinkLife implements FrameReader.Owner {
         reader = null;
         heartbeats.stop();
         writer.detach();
+        if (wasWelcomed && reason.code() == ErrorCode.DAMAGED_IN_TRANSIT && !resends.mayRetry(reason.text())) {
+            fail(new Failure(reason.code(), reason.text() + " attempts=" + ResendLimit.MAX_ATTEMPTS));
+            return;
+        }
         switch (state) {
             case IDLE -> moveTo(LinkState.NEW);
             case DIALING, GREETING -> onGreetingEnded(reason);

@@ -6,6 +6,7 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.Delivery;
 import io.epona.jms.session.Failure;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.BranchAnsweredDecoder;
 import io.epona.protocol.wire.BranchesListedDecoder;
@@ -96,6 +97,7 @@ final class Router {
             frame.buffer().boundsCheck(frame.limit() + DeliveryDecoder.messageHeaderLength(), length);
             byte[] message = new byte[length];
             frame.getMessage(message, 0, length);
+            verify(message, frame.checksum(), frame.messageNumber());
             Delivery received = new Delivery(
                     frame.deliveryId(),
                     frame.messageNumber(),
@@ -104,6 +106,13 @@ final class Router {
                     message);
             received.setGroup(frame.flags().grouped(), frame.flags().firstInGroup());
             arrivals.add(consumer, received);
+        }
+    }
+
+    /** Checks the copy that the application will get. */
+    private static void verify(byte[] message, int checksum, long messageNumber) {
+        if (checksum != MessageChecksum.NONE && checksum != MessageChecksum.of(message, 0, message.length)) {
+            throw new DamagedMessageException(messageNumber);
         }
     }
 
@@ -183,6 +192,7 @@ final class Router {
             frame.buffer().boundsCheck(frame.limit() + BrowsedDecoder.messageHeaderLength(), length);
             byte[] message = new byte[length];
             frame.getMessage(message, 0, length);
+            verify(message, frame.checksum(), frame.messageNumber());
             Delivery browsed = new Delivery(
                     0,
                     frame.messageNumber(),

@@ -1,5 +1,6 @@
 package io.epona.jms.session;
 
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.FrameBuffer;
@@ -165,6 +166,7 @@ public final class FrameWriter {
      * @param isAwaited whether the caller waits for the answer next: then it is written at once, on this thread if possible
      */
     public void send(int session, boolean isTransacted, long sequence, Bytes message, boolean isAwaited) {
+        int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
         lock.lock();
         try {
             if (link != null) {
@@ -173,6 +175,7 @@ public final class FrameWriter {
                         .session(session)
                         .transacted((short) (isTransacted ? 1 : 0))
                         .sequence(sequence)
+                        .checksum(checksum)
                         .putMessage(message.array(), message.offset(), message.length());
                 filling.end(Protocol.HEADER_LENGTH + send.encodedLength());
                 // Nobody misses a part of a transaction before its end, and that takes along what gathers here.

@@ -1,0 +1,75 @@
+package io.epona.broker.store;
+
+import io.epona.broker.effects.MessageAddedEncoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.MessageRelocatedEncoder;
+import io.epona.broker.store.EffectWriter.Origin;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
+
+/** Claims and encodes the effects that put a message into queues; the {@link EffectWriter} commits them. */
+final class MessageEffects {
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    private final EffectWriter effects;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final MessageAddedEncoder messageAdded = new MessageAddedEncoder();
+    private final MessageRelocatedEncoder messageRelocated = new MessageRelocatedEncoder();
+
+    MessageEffects(EffectWriter effects) {
+        this.effects = effects;
+    }
+
+    void added(long number, Origin origin, IntArrayList targets, boolean isSpilled, StoredMessage message) {
+        int targetsLength = MessageAddedEncoder.TargetsEncoder.HEADER_SIZE
+                + targets.size() * MessageAddedEncoder.TargetsEncoder.sbeBlockLength();
+        int length = HEADER
+                + MessageAddedEncoder.BLOCK_LENGTH
+                + targetsLength
+                + MessageAddedEncoder.messageHeaderLength()
+                + message.length();
+        MutableDirectBuffer buffer = effects.claim(MessageAddedEncoder.TEMPLATE_ID, length);
+        messageAdded
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .number(number)
+                .producerId(origin.producerId())
+                .sequence(origin.sequence())
+                .spilled((short) (isSpilled ? 1 : 0));
+        MessageAddedEncoder.TargetsEncoder group = messageAdded.targetsCount(targets.size());
+        for (int i = 0; i < targets.size(); i++) {
+            group.next().queue(targets.getInt(i));
+        }
+        messageAdded.putMessage(message.buffer(), message.offset(), message.length());
+    }
+
+    void relocated(
+            long number,
+            boolean isSpilled,
+            IntArrayList targets,
+            IntArrayList deliveryCounts,
+            LongArrayList duesMs,
+            StoredMessage message) {
+        int targetsLength = MessageRelocatedEncoder.TargetsEncoder.HEADER_SIZE
+                + targets.size() * MessageRelocatedEncoder.TargetsEncoder.sbeBlockLength();
+        int length = HEADER
+                + MessageRelocatedEncoder.BLOCK_LENGTH
+                + targetsLength
+                + MessageRelocatedEncoder.messageHeaderLength()
+                + message.length();
+        MutableDirectBuffer buffer = effects.claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
+        messageRelocated
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .number(number)
+                .spilled((short) (isSpilled ? 1 : 0));
+        MessageRelocatedEncoder.TargetsEncoder group = messageRelocated.targetsCount(targets.size());
+        for (int i = 0; i < targets.size(); i++) {
+            group.next()
+                    .queue(targets.getInt(i))
+                    .deliveryCount(deliveryCounts.getInt(i))
+                    .dueMs(duesMs.getLong(i));
+        }
+        messageRelocated.putMessage(message.buffer(), message.offset(), message.length());
+    }
+}

@@ -1,0 +1,40 @@
+package io.epona.protocol;
+
+import io.epona.buffer.NioBuffer;
+import java.util.zip.CRC32C;
+import org.agrona.DirectBuffer;
+
+/**
+ * The end-to-end checksum of a message: CRC-32C over all of its encoded bytes.
+ *
+ * <p>It travels beside the message, in frames and journal records, and not inside it. An older broker therefore drops it
+ * instead of keeping a stale one when it rewrites the message.
+ */
+public final class MessageChecksum {
+    /** Stands for a missing checksum. A message whose CRC happens to be this value is not checked. */
+    public static final int NONE = 0;
+
+    private MessageChecksum() {}
+
+    /** The checksum of a message in an array. */
+    public static int of(byte[] array, int offset, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(array, offset, length);
+        return (int) crc.getValue();
+    }
+
+    /** The checksum of a message in a buffer. */
+    public static int of(DirectBuffer buffer, int offset, int length) {
+        if (buffer instanceof NioBuffer own) {
+            return own.crc32c(offset, length);
+        }
+        NioBuffer view = new NioBuffer();
+        view.wrap(buffer);
+        return view.crc32c(offset, length);
+    }
+
+    /** Whether a message has the expected checksum, or none is expected. */
+    public static boolean matches(int expected, DirectBuffer buffer, int offset, int length) {
+        return expected == NONE || expected == of(buffer, offset, length);
+    }
+}
