@@ -8,7 +8,6 @@ import java.util.List;
 /** All pages of the console and its interface. */
 public final class Console {
     private static final String GET = "GET";
-    private static final String POST = "POST";
 
     private Console() {}
 
@@ -24,34 +23,44 @@ public final class Console {
         routes.add(new Route(GET, "/api/overview", broker::overview, Workload.DESTINATIONS));
         routes.add(new Route(GET, "/api/syncs", broker::syncs));
         routes.add(new Route(GET, "/api/stages", broker::stages));
-        routes.add(new Route(POST, "/api/reload", broker::reload));
+        routes.add(Route.post("/api/reload", broker::reload));
         routes.add(new Route(GET, "/api/connections", broker::connections));
-        routes.add(new Route(POST, "/api/connections/close", broker::close));
+        routes.add(Route.post("/api/connections/close", broker::close, "connection"));
         routes.add(new Route(GET, "/api/consumers", broker::consumers));
         routes.add(new Route(GET, "/api/destinations", destinations::list, Workload.DESTINATIONS));
         routes.add(new Route(GET, "/api/subscriptions", destinations::subscriptions));
-        routes.add(new Route(POST, "/api/destinations/create", destinations::create));
-        routes.add(new Route(POST, "/api/destinations/delete", destinations::delete));
-        routes.add(new Route(POST, "/api/destinations/pause", destinations::pause));
-        routes.add(new Route(POST, "/api/destinations/resume", destinations::resume));
-        routes.add(new Route(POST, "/api/destinations/set", destinations::set));
+        routes.add(Route.post("/api/destinations/create", destinations::create, "destination"));
+        routes.add(Route.post("/api/destinations/delete", destinations::delete, "destination", "force"));
+        routes.add(Route.post("/api/destinations/pause", destinations::pause, "destination", "who", "reason"));
+        routes.add(Route.post("/api/destinations/resume", destinations::resume, "destination"));
+        routes.add(Route.post("/api/destinations/set", destinations::set, "destination", "property", "value"));
         routes.add(new Route(GET, "/api/messages", messages::list, Workload.BROWSE));
-        routes.add(new Route(POST, "/api/messages/replay", messages::replay));
-        routes.add(new Route(POST, "/api/messages/purge", messages::purge));
-        routes.add(new Route(POST, "/api/messages/move", messages::move));
-        routes.add(new Route(POST, "/api/messages/return", messages::sendBack, Workload.BROWSE));
+        routes.add(Route.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
+        routes.add(Route.post("/api/messages/purge", messages::purge, "queue", "selector", "id"));
+        routes.add(Route.post("/api/messages/move", messages::move, "queue", "target", "selector", "id"));
+        routes.add(Route.post("/api/messages/return", messages::sendBack, "queue", "selector", "id")
+                .on(Workload.BROWSE));
         routes.add(new Route(GET, "/api/messages/find", search::find));
         routes.add(new Route(GET, "/api/messages/trace", search::trace));
         routes.add(new Route(GET, "/api/messages/delayed", time::delayed));
-        routes.add(new Route(POST, "/api/messages/reschedule", time::reschedule));
-        routes.add(new Route(POST, "/api/messages/cancel", time::cancel));
+        routes.add(Route.post("/api/messages/reschedule", time::reschedule, "queue", "to", "selector", "id"));
+        routes.add(Route.post("/api/messages/cancel", time::cancel, "queue", "selector", "id"));
         routes.add(new Route(GET, "/api/schedules", time::schedules));
-        routes.add(new Route(POST, "/api/schedules/create", time::createSchedule));
-        routes.add(new Route(POST, "/api/schedules/delete", time::deleteSchedule));
-        routes.add(new Route(POST, "/api/subscriptions/create", time::createSubscription));
-        routes.add(new Route(POST, "/api/subscriptions/seek", time::seek));
+        routes.add(Route.post(
+                "/api/schedules/create", time::createSchedule, "name", "cron", "destination", "zone", "body"));
+        routes.add(Route.post("/api/schedules/delete", time::deleteSchedule, "name"));
+        routes.add(Route.post(
+                "/api/subscriptions/create",
+                time::createSubscription,
+                "topic",
+                "subscription",
+                "from",
+                "clientId",
+                "shared",
+                "selector"));
+        routes.add(Route.post("/api/subscriptions/seek", time::seek, "subscription", "to", "clientId"));
         routes.add(new Route(GET, "/api/transactions", transactions::list));
-        routes.add(new Route(POST, "/api/transactions/decide", transactions::decide));
+        routes.add(Route.post("/api/transactions/decide", transactions::decide, "xid", "decision"));
         return routes;
     }
 }

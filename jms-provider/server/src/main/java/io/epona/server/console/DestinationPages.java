@@ -100,7 +100,7 @@ final class DestinationPages {
 
     Answer delete(Request request) throws HttpException, JMSException {
         Destination destination = Destination.of(request);
-        boolean isForced = request.text("force", "false").equals("true");
+        boolean isForced = request.flag("force");
         EponaAdmin admin = request.login().admin();
         long dropped = destination.isTopic()
                 ? admin.deleteTopic(destination.name(), isForced)

@@ -85,17 +85,25 @@ final class MessagePages {
         return id.isEmpty() ? request.text("selector", "") : "JMSMessageID = " + DeadLetterReturn.quoted(id);
     }
 
+    /** As {@link #selector}, but never ignores a condition. */
+    static String selectorOfChange(Request request) throws HttpException {
+        if (!request.all("id").isEmpty() && !request.all("selector").isEmpty()) {
+            throw new HttpException(HttpException.BAD_REQUEST, "give id or selector, not both");
+        }
+        return selector(request);
+    }
+
     Answer purge(Request request) throws HttpException, JMSException {
         String queue = request.require("queue");
         EponaAdmin admin = request.login().admin();
-        return handled("purged", admin.purge(queue, selector(request), EponaAdmin.NO_LIMIT, count -> {}));
+        return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     Answer move(Request request) throws HttpException, JMSException {
         String queue = request.require("queue");
         String target = request.require("target");
         EponaAdmin admin = request.login().admin();
-        return handled("moved", admin.move(queue, target, selector(request), EponaAdmin.NO_LIMIT, count -> {}));
+        return handled("moved", admin.move(queue, target, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     Answer sendBack(Request request) throws HttpException, JMSException {
@@ -103,7 +111,8 @@ final class MessagePages {
         Login login = request.login();
         try (Connection connection = login.connect()) {
             connection.start();
-            return handled("returned", new DeadLetterReturn(login.admin(), connection).run(queue, selector(request)));
+            return handled(
+                    "returned", new DeadLetterReturn(login.admin(), connection).run(queue, selectorOfChange(request)));
         }
     }
 

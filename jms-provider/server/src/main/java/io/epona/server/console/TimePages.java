@@ -36,7 +36,7 @@ final class TimePages {
                 request.login()
                         .admin()
                         .delayed(queue)
-                        .reschedule(MessagePages.selector(request), due, EponaAdmin.NO_LIMIT, count -> {}));
+                        .reschedule(MessagePages.selectorOfChange(request), due, EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     Answer cancel(Request request) throws HttpException, JMSException {
@@ -46,7 +46,7 @@ final class TimePages {
                 request.login()
                         .admin()
                         .delayed(queue)
-                        .cancel(MessagePages.selector(request), EponaAdmin.NO_LIMIT, count -> {}));
+                        .cancel(MessagePages.selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     Answer schedules(Request request) throws HttpException, JMSException {
@@ -81,7 +81,7 @@ final class TimePages {
                 request.require("topic"),
                 request.require("subscription"),
                 request.text("clientId", ""),
-                request.text("shared", "false").equals("true"),
+                request.flag("shared"),
                 point(request.text("from", "end")),
                 request.text("selector", ""));
         if (subscription.exists(request.login().admin())) {

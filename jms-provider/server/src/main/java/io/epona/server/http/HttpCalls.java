@@ -1,5 +1,6 @@
 package io.epona.server.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -13,6 +14,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -28,10 +30,12 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Pages pages;
     private final long timeoutMs;
     /** Pipelined requests. Reading pauses while there are any. */
-    private final ArrayDeque<HttpRequest> waiting = new ArrayDeque<>(1);
+    private final ArrayDeque<Call> waiting = new ArrayDeque<>(1);
 
     private State state = State.LISTENING;
     private boolean hasClientEnded;
+
+    private record Call(HttpRequest head, boolean hasBody) {}
 
     private enum State {
         LISTENING,
@@ -56,18 +60,24 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpRequest head =
                 new DefaultHttpRequest(request.protocolVersion(), request.method(), request.uri(), request.headers());
         head.setDecoderResult(request.decoderResult());
-        waiting.add(head);
+        waiting.add(new Call(head, hasBody(request.content())));
         context.channel().config().setAutoRead(false);
         goOn(context);
+    }
+
+    /** Some JSON clients send an empty object if there is nothing to send. */
+    private static boolean hasBody(ByteBuf content) {
+        String text = content.toString(StandardCharsets.ISO_8859_1).strip();
+        return !text.isEmpty() && !text.equals("{}");
     }
 
     private void goOn(ChannelHandlerContext context) {
         if (state != State.LISTENING) {
             return;
         }
-        HttpRequest request = waiting.poll();
-        if (request != null) {
-            dispatch(context, request);
+        Call call = waiting.poll();
+        if (call != null) {
+            dispatch(context, call);
         } else if (hasClientEnded) {
             context.close();
         } else {
@@ -75,7 +85,8 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    private void dispatch(ChannelHandlerContext context, HttpRequest request) {
+    private void dispatch(ChannelHandlerContext context, Call call) {
+        HttpRequest request = call.head();
         HandlerPool pool = pages.pool(request);
         Response response = new Response(context.channel(), request, pool, timeoutMs);
         if (request.decoderResult().isFailure()) {
@@ -86,7 +97,9 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .getAddress()
                 .getHostAddress();
         try {
-            pool.threads().execute(() -> run(context, response, () -> pages.respond(request, address, response)));
+            pool.threads()
+                    .execute(() ->
+                            run(context, response, () -> pages.respond(request, call.hasBody(), address, response)));
         } catch (RejectedExecutionException e) {
             reject(context, response, Answer.error(HttpException.UNAVAILABLE, "too many requests at once"));
             return;

@@ -52,7 +52,7 @@ public final class HttpPort implements AutoCloseable {
     private static final int SEND_BUFFER_SIZE = 128 * 1024;
 
     private static final int SOCKET_LIMIT = 1024;
-    /** No request carries anything beside its address and headers; a browser may add a few bytes. */
+    /** No route reads a body; one up to this size is received, so that the client gets a clear error. */
     private static final int BODY_LIMIT = 64 * 1024;
 
     private static final int END_S = 2;

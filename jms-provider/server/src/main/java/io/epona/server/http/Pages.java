@@ -53,13 +53,18 @@ final class Pages implements AutoCloseable {
      *
      * @param address of the client
      */
-    void respond(HttpRequest http, String address, Response response) throws IOException, JMSException {
+    void respond(HttpRequest http, boolean hasBody, String address, Response response)
+            throws IOException, JMSException {
         String method = method(http);
         String path = Request.pathOf(http.uri());
         HttpException failure;
         try (Request request = new Request(http.uri(), http.headers(), address, logins)) {
             guard.check(method, http.headers());
-            response.send(page(method, path).answer(request));
+            Route route = route(method, path);
+            if (!route.isReadOnly()) {
+                request.requireStrict(route.parameters(), hasBody);
+            }
+            response.send(route.page().answer(request));
             return;
         } catch (HttpException e) {
             failure = e;
@@ -78,7 +83,7 @@ final class Pages implements AutoCloseable {
         }
     }
 
-    private Page page(String method, String path) throws HttpException {
+    private Route route(String method, String path) throws HttpException {
         Map<String, Route> byMethod = routes.get(path);
         if (byMethod == null) {
             throw new HttpException(HttpException.NOT_FOUND, "no such page: path=" + path);
@@ -89,7 +94,7 @@ final class Pages implements AutoCloseable {
                     HttpException.METHOD_NOT_ALLOWED,
                     "page does not do that: method=" + method + " allowed=" + byMethod.keySet());
         }
-        return route.page();
+        return route;
     }
 
     private Answer refused(HttpException e, String path) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What is asked. All that it says is in its address; what else it carries is not read. Confined to one thread. */
+/** What is asked. All parameters are in the query string. Confined to one thread. */
 public final class Request implements AutoCloseable {
     private static final Pattern SERVER = Pattern.compile("(?i)^https?://[^/?]*");
 
@@ -37,6 +37,9 @@ public final class Request implements AutoCloseable {
         }
         if (mark >= 0 && mark < target.length() - 1) {
             for (String parameter : target.substring(mark + 1).split("&")) {
+                if (parameter.isEmpty()) {
+                    continue;
+                }
                 int equals = parameter.indexOf('=');
                 String name = decoded(equals < 0 ? parameter : parameter.substring(0, equals));
                 parameters
@@ -44,6 +47,32 @@ public final class Request implements AutoCloseable {
                         .add(equals < 0 ? "" : decoded(parameter.substring(equals + 1)));
             }
         }
+    }
+
+    /**
+     * Rejects whatever a page that changes something would silently ignore. An ignored filter would widen the change, as from one
+     * message to a whole queue.
+     *
+     * @param known the parameters that the page reads
+     */
+    void requireStrict(List<String> known, boolean hasBody) throws HttpException {
+        if (hasBody) {
+            throw badRequest("parameters belong in the query string, not in the body: known=" + known);
+        }
+        for (Map.Entry<String, List<String>> parameter : parameters.entrySet()) {
+            String name = parameter.getKey();
+            if (!known.contains(name)) {
+                throw badRequest("unknown parameter: name=" + name + " known=" + known);
+            } else if (parameter.getValue().size() > 1) {
+                throw badRequest("parameter is repeated: name=" + name);
+            } else if (parameter.getValue().get(0).isBlank()) {
+                throw badRequest("parameter is empty, give it a value or leave it out: name=" + name);
+            }
+        }
+    }
+
+    private static HttpException badRequest(String problem) {
+        return new HttpException(HttpException.BAD_REQUEST, problem);
     }
 
     /** The path of a request target, without server and query. */
@@ -102,6 +131,15 @@ public final class Request implements AutoCloseable {
             throw new HttpException(HttpException.BAD_REQUEST, "parameter is missing: " + name);
         }
         return value;
+    }
+
+    /** The value of a parameter that is {@code true} or {@code false}; false if it is not there. */
+    public boolean flag(String name) throws HttpException {
+        String value = text(name, "false");
+        if (!value.equals("true") && !value.equals("false")) {
+            throw badRequest("parameter must be true or false: " + name + "=" + value);
+        }
+        return value.equals("true");
     }
 
     /** The value of a parameter that is a number from 0 to a limit. */

@@ -39,7 +39,7 @@ class ConsoleTest {
     @TempDir
     private Path directory;
 
-    private static Map<?, ?> description() throws IOException, JMSException {
+    static Map<?, ?> description() throws IOException, JMSException {
         String text = bodyOf(StaticFile.ALL.get(StaticFile.ALL.size() - 1).answer());
         return (Map<?, ?>) Schema.parse(text);
     }
