@@ -2,6 +2,8 @@ package io.epona.broker;
 
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.users.AccessAudit;
+import io.epona.broker.users.Audit;
 import io.epona.broker.users.Users;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,11 @@ final class AccessReload implements AutoCloseable {
     private static final long LOOK_MS = 1_000;
 
     private static final long LOOP_TIMEOUT_MS = 10_000;
+
+    // What triggers a reload, as the audit log names it.
+    static final String BY_PROCESS = "process";
+    private static final String BY_FILE = "file";
+    private static final String BY_REQUEST = "request";
 
     private final AccessFiles files;
     private final BrokerLoop loop;
@@ -50,6 +57,7 @@ final class AccessReload implements AutoCloseable {
         this.loop = loop;
         readStamp = files.stamp();
         users = files.read();
+        AccessAudit.noteStart(users);
     }
 
     /** Those that are in force. */
@@ -60,14 +68,14 @@ final class AccessReload implements AutoCloseable {
     /** Tells the core of all changes from now on. */
     synchronized void start(BrokerCore started) {
         core = started;
-        core.reloadBy(this::reload);
+        core.reloadBy(this::reloadOnRequest);
         thread.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Takes what has changed since the first reading: to recover a broker can take long, and to follow a leader months. */
     synchronized void catchUp() {
         if (!files.stamp().equals(readStamp)) {
-            reload();
+            reload(BY_FILE);
         }
     }
 
@@ -77,16 +85,25 @@ final class AccessReload implements AutoCloseable {
         boolean isSettled = stamp.equals(seenStamp);
         seenStamp = stamp;
         if (isSettled && !stamp.equals(readStamp)) {
-            reload();
+            reload(BY_FILE);
         }
     }
 
     /** Reads the files. Blocks until what they say is in force; returns what is wrong with them, null if nothing is. */
-    synchronized String reload() {
+    synchronized String reload(String trigger) {
+        String problem = readFiles(trigger);
+        // The handler of a request writes this line itself, with the user.
+        if (!trigger.equals(BY_REQUEST)) {
+            Audit.note(problem == null ? "reloaded" : "not reloaded", null, trigger);
+        }
+        return problem;
+    }
+
+    private String readFiles(String trigger) {
         readStamp = files.stamp();
         String problem;
         try {
-            putIntoForce(files.read());
+            putIntoForce(files.read(), trigger);
             LOGGER.info("users and rights were read again: users={} rights={}", files.users(), files.rights());
             return null;
         } catch (IllegalArgumentException e) {
@@ -99,9 +116,12 @@ final class AccessReload implements AutoCloseable {
         return problem;
     }
 
-    private void putIntoForce(Users read) throws InterruptedException, ExecutionException, TimeoutException {
+    private void putIntoForce(Users read, String trigger)
+            throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Void> isInForce = new CompletableFuture<>();
         loop.schedule(0, () -> {
+            // Here, because the change takes effect even if the caller has stopped waiting.
+            AccessAudit.noteChanges(users, read, trigger);
             core.changeUsers(read);
             users = read;
             isInForce.complete(null);
@@ -110,8 +130,8 @@ final class AccessReload implements AutoCloseable {
     }
 
     /** Likewise, without blocking. */
-    private void reload(Consumer<String> onEnd) {
-        thread.execute(() -> onEnd.accept(reload()));
+    private void reloadOnRequest(Consumer<String> onEnd) {
+        thread.execute(() -> onEnd.accept(reload(BY_REQUEST)));
     }
 
     @Override

@@ -284,7 +284,7 @@ public final class EponaBroker implements AutoCloseable {
         if (access == null) {
             throw new IllegalStateException("broker has no users, and nothing else is read again");
         }
-        String problem = access.reload();
+        String problem = access.reload(AccessReload.BY_PROCESS);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }

@@ -16,6 +16,7 @@ import io.epona.broker.session.Connection;
 import io.epona.broker.session.Connections;
 import io.epona.broker.session.Permissions;
 import io.epona.broker.session.RequestHandler;
+import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
@@ -128,11 +129,11 @@ public final class Administration implements RequestHandler {
                 frame.pattern());
         answers.readOnly(connection, request, () -> {
             Permissions permissions = connection.permissions();
-            if (!access.hasRights()) {
+            if (!access.hasRights() && !permissions.isMonitor()) {
                 permissions.require(Right.ADMINISTER, Scope.BROKER);
             }
-            List<DestinationListing.Row> rows = listing.destinations(
-                    query, row -> permissions.has(Right.ADMINISTER, scope(row.kind(), row.name())));
+            List<DestinationListing.Row> rows =
+                    listing.destinations(query, row -> permissions.mayMonitor(scope(row.kind(), row.name())));
             frames.listed(connection.peer(), request, rows, query.limit());
         });
     }
@@ -143,7 +144,9 @@ public final class Administration implements RequestHandler {
         String topic = frame.topic();
         SubscriptionKey after = new SubscriptionKey(frame.afterClientId(), frame.afterName());
         answers.readOnly(connection, request, () -> {
-            connection.permissions().require(Right.ADMINISTER, Scope.topic(topic));
+            if (!connection.permissions().isMonitor()) {
+                connection.permissions().require(Right.ADMINISTER, Scope.topic(topic));
+            }
             frames.listed(connection.peer(), request, listing.subscriptions(requireTopic(topic), limit, after), limit);
         });
     }
@@ -208,6 +211,7 @@ public final class Administration implements RequestHandler {
             require(connection, Right.ADMINISTER, scope(kind, name));
             DestinationProperties properties =
                     answers.containment().get(connection, () -> changed(kind, name, changes));
+            answers.containment().check(connection, () -> requireTargets(connection, name, changes));
             if (isToBeCreated) {
                 require(connection, Right.CREATE, scope(kind, name));
                 create(connection, kind, name);
@@ -220,6 +224,17 @@ public final class Administration implements RequestHandler {
             connection.permissions().note(verb(changes), "destination", scope(kind, name), "properties", changes);
             answers.doneWhenDurable(connection, request);
         });
+    }
+
+    /** Naming a dead-letter or expiry queue has messages moved there, so it takes the same right as a move. */
+    private static void requireTargets(Connection connection, String name, Map<String, String> changes)
+            throws RefusedException {
+        for (String key : List.of("deadLetterQueue", "expiryQueue")) {
+            String pattern = changes.get(key);
+            if (pattern != null && !pattern.isEmpty()) {
+                connection.permissions().require(Right.ADMINISTER, Scope.queue(DeliveryPolicy.queueOf(pattern, name)));
+            }
+        }
     }
 
     /** For the audit log. */

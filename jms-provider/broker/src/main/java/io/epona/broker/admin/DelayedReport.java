@@ -51,7 +51,7 @@ final class DelayedReport implements Report {
             throw new RefusedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
         MessageQueue queue = scope.kind() == Scope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
-        if (queue == null || !sheet.shows(scope)) {
+        if (queue == null || !sheet.viewer().mayReadMessages(scope)) {
             throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + about);
         }
         int top = MessageQueue.PRIORITIES - 1;

@@ -21,6 +21,7 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.report.Sheet;
 import io.epona.broker.selector.PropertyReader;
 import io.epona.broker.store.MessageRecord;
+import io.epona.broker.users.Scope;
 import io.epona.journal.RecordView;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -59,9 +60,14 @@ final class MessageTrace {
     /** What was remembered last of the message in a queue. */
     private final Map<QueueName, Memory> lastMemories = new HashMap<>();
 
-    private final Queue<Object[]> rows = new ArrayDeque<>();
+    private final Queue<Row> rows = new ArrayDeque<>();
     private Sought sought;
     private LogWalk walk;
+    /** Where a large transaction has sent the message. */
+    private Scope sentTo;
+
+    /** @param scope whose permissions apply; null if the row names no destination */
+    private record Row(long timeMs, String event, Scope scope, String destination, String detail) {}
 
     MessageTrace(IndexedLog log, Destinations destinations, Deliveries deliveries, String messageId) {
         this.log = log;
@@ -86,7 +92,10 @@ final class MessageTrace {
         budget.refill(length);
         while (!sheet.isFull() && !isAtEnd()) {
             if (!rows.isEmpty()) {
-                sheet.add(rows.remove());
+                Row row = rows.remove();
+                if (row.scope() == null || sheet.viewer().mayTrace(row.scope())) {
+                    sheet.add(row.timeMs(), row.event(), row.destination(), row.detail());
+                }
             } else if (walk.next(record, budget)) {
                 add();
             } else if (walk.isAtEnd()) {
@@ -119,7 +128,8 @@ final class MessageTrace {
             DeliveryHistory.Happening event = memory.event();
             lastMemories.put(event.queue(), memory);
             if (event.name().equals(DeliveryHistory.DELIVERED)) {
-                rows.add(new Object[] {memory.timeMs(), event.name(), name(event.queue()), event.detail()});
+                rows.add(new Row(
+                        memory.timeMs(), event.name(), scope(event.queue()), name(event.queue()), event.detail()));
             }
         }
     }
@@ -144,6 +154,7 @@ final class MessageTrace {
     private void addStored() {
         if (record.type() == PendingAddedDecoder.TEMPLATE_ID) {
             places.put(message.transaction(), message.number());
+            sentTo = destination();
             tell("sent", destination(), "in a transaction, not visible yet");
         } else if (follow(message.number())) {
             String givenUp = cause.valueOf(encoded);
@@ -161,8 +172,9 @@ final class MessageTrace {
         }
     }
 
-    private String destination() {
-        return (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(Part.DESTINATION);
+    private Scope destination() {
+        String name = encoded.text(Part.DESTINATION);
+        return encoded.isForQueue() ? Scope.queue(name) : Scope.topic(name);
     }
 
     private static String time(long ms) {
@@ -175,7 +187,7 @@ final class MessageTrace {
         Long place = places.remove(effect.transaction());
         if (place != null) {
             follow(effect.shift() + place);
-            tell("stored", "", "its transaction was committed");
+            tell("stored", sentTo, "", "its transaction was committed");
         }
     }
 
@@ -186,7 +198,7 @@ final class MessageTrace {
         for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
             if (numbers.contains(removed.number())) {
                 remember(record.position());
-                tell("left", name(queue), reason(destinations.queueByNumber(queue)));
+                tell("left", queue, reason(destinations.queueByNumber(queue)));
             }
         }
     }
@@ -213,22 +225,34 @@ final class MessageTrace {
         for (MessagesReturnedDecoder.MessagesDecoder returned : effect.messages()) {
             if (numbers.contains(returned.number())) {
                 String due = returned.dueMs() == 0 ? "" : " due=" + time(returned.dueMs());
-                tell("returned", name(queue), "deliveries=" + returned.deliveryCount() + due);
+                tell("returned", queue, "deliveries=" + returned.deliveryCount() + due);
             }
         }
     }
 
-    private String name(int number) {
-        MessageQueue queue = destinations.queueByNumber(number);
-        return queue == null ? "" : name(queue.fullName());
+    private static Scope scope(QueueName queue) {
+        return queue.isTopic() ? Scope.topic(queue.destination()) : Scope.queue(queue.destination());
     }
 
     private static String name(QueueName queue) {
         return queue.uri() + (queue.subscription().isEmpty() ? "" : " " + queue.subscription());
     }
 
-    private void tell(String event, String destination, String detail) {
+    private void tell(String event, int number, String detail) {
+        MessageQueue queue = destinations.queueByNumber(number);
+        tell(
+                event,
+                queue == null ? null : scope(queue.fullName()),
+                queue == null ? "" : name(queue.fullName()),
+                detail);
+    }
+
+    private void tell(String event, Scope destination, String detail) {
+        tell(event, destination, destination.toString(), detail);
+    }
+
+    private void tell(String event, Scope scope, String destination, String detail) {
         remember(record.position());
-        rows.add(new Object[] {record.timestampMs(), event, destination, detail});
+        rows.add(new Row(record.timestampMs(), event, scope, destination, detail));
     }
 }

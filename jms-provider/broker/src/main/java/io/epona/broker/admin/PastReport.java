@@ -106,8 +106,8 @@ final class PastReport implements Report {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         String name = encoded.text(Part.DESTINATION);
         Scope destination = encoded.isForQueue() ? Scope.queue(name) : Scope.topic(name);
-        boolean isMeant =
-                (search.destination() == null || search.destination().equals(destination)) && sheet.shows(destination);
+        boolean isMeant = (search.destination() == null || search.destination().equals(destination))
+                && sheet.viewer().mayReadMessages(destination);
         String state = isMeant ? state(search.past(), message) : null;
         if (state != null) {
             sheet.add(

@@ -63,6 +63,7 @@ public final class Reports implements RequestHandler {
         byName.put("connections", new ConnectionReport(connections));
         byName.put("consumers", new ConsumerReport(state, connections, false));
         byName.put("slowConsumers", new ConsumerReport(state, connections, true));
+        byName.put("browsableQueue", new BrowsableQueueReport(state.destinations()));
         byName.put("schedules", new ScheduleReport(subjects.timetable()));
         byName.put("delayedMessages", new DelayedReport(state.destinations(), deliveries));
         byName.put("pastMessages", new PastReport(state.publisher(), log, isDurable));
@@ -100,11 +101,11 @@ public final class Reports implements RequestHandler {
                         ErrorCode.NOT_SUPPORTED, "no such report: report=" + name + " known=" + byName.keySet());
             }
             Permissions permissions = connection.permissions();
-            boolean seesAll = permissions.isMonitor();
-            if (!seesAll && !(report.isByDestination() && access.hasRights())) {
+            boolean isFiltered = report.checksPermission() || report.isByDestination() && access.hasRights();
+            if (!isFiltered && !permissions.isMonitor()) {
                 permissions.require(Right.ADMINISTER, Scope.BROKER);
             }
-            Sheet sheet = new Sheet(maxRows, scope -> seesAll || permissions.has(Right.ADMINISTER, scope));
+            Sheet sheet = new Sheet(maxRows, permissions);
             report.fill(sheet, about, after);
             write(connection.peer(), request, report.columns(), sheet);
         });

@@ -47,7 +47,7 @@ final class ScheduleReport implements Report {
                         schedule.cron().zone().getId(),
                         schedule.uri(),
                         timetable.nextMs(schedule),
-                        schedule.body(),
+                        sheet.viewer().mayReadMessages(scope) ? schedule.body() : "",
                         (long) schedule.body().length());
             }
         }

@@ -12,7 +12,6 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;
 import io.epona.protocol.Protocol;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,21 +121,12 @@ public final class DeadLetters {
             return Outcome.TO_BE_KEPT;
         }
         try {
-            move(queue, chunk, index, destinations.deadLetterQueue(shortened(name)), properties(cause, nowMs));
+            move(queue, chunk, index, destinations.deadLetterQueue(name), properties(cause, nowMs));
             return Outcome.MOVED;
         } catch (RefusedException e) {
             LOGGER.warn("message cannot be given up: queue={} to={} reason={}", queue.name(), name, e.getMessage());
             return Outcome.TO_BE_KEPT;
         }
-    }
-
-    /** A name that a long one of a destination has made too long loses its end. */
-    private static String shortened(String name) {
-        String shortened = name;
-        while (shortened.getBytes(StandardCharsets.UTF_8).length > Protocol.MAX_NAME_LENGTH) {
-            shortened = shortened.substring(0, shortened.length() - 1);
-        }
-        return shortened;
     }
 
     private static Map<String, Object> properties(Cause cause, long nowMs) {

@@ -8,6 +8,11 @@ public interface Report {
     /** What each row says. */
     List<String> columns();
 
+    /** Whether every user may ask for it, because {@link #fill} checks the permission. */
+    default boolean checksPermission() {
+        return false;
+    }
+
     /** Whether each row is of one destination, so that who administers a few may see those. */
     default boolean isByDestination() {
         return false;

@@ -14,6 +14,7 @@ import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Inquiry;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
@@ -24,6 +25,7 @@ import io.epona.protocol.wire.EndBranchDecoder;
 import io.epona.protocol.wire.ListBranchesDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -170,10 +172,26 @@ public final class BranchRequests implements RequestHandler {
         try {
             if (isOperators(verb)) {
                 connection.permissions().require(Right.ADMINISTER, Scope.BROKER);
+            } else if (Inquiry.isWanted(xid.getFormatId())) {
+                requireGroupMember(connection.permissions(), verb, xid);
             }
             return completion.complete(verb, xid, parts);
         } catch (RefusedException e) {
             return BranchAnswer.protocol(e.code().label() + " " + e.getMessage());
+        }
+    }
+
+    /**
+     * Preparing a checked transaction has the broker create the group's queue and write to it, and deciding one answers the
+     * question there. Both are for users of that queue.
+     */
+    private void requireGroupMember(Permissions permissions, BranchVerb verb, BranchXid xid) throws RefusedException {
+        Branch branch = branches.store().find(xid);
+        if (verb == BranchVerb.PREPARE || branch != null && branch.is(Branch.State.PREPARED)) {
+            Scope queue = Scope.queue(Inquiry.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
+            if (!permissions.has(Right.SEND, queue)) {
+                permissions.require(Right.RECEIVE, queue);
+            }
         }
     }
 

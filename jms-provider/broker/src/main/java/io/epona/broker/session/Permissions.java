@@ -3,18 +3,20 @@ package io.epona.broker.session;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.destination.Requester;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.report.Viewer;
 import io.epona.broker.users.Audit;
 import io.epona.broker.users.Decision;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /** What a client may do. Event loop only. */
-public final class Permissions implements Requester {
+public final class Permissions implements Requester, Viewer {
     /** How many queues, and how many topics, are remembered to which it may send. */
     private static final int MEMORY_LIMIT = 1_000;
 
@@ -80,7 +82,31 @@ public final class Permissions implements Requester {
         return user != null && user.has(User.MONITOR) || has(Right.ADMINISTER, Scope.BROKER);
     }
 
-    /** Refuses what it may not do, and says why. */
+    @Override
+    public boolean mayMonitor(Scope destination) {
+        return isMonitor() || has(Right.ADMINISTER, destination);
+    }
+
+    @Override
+    public boolean mayReadMessages(Scope destination) {
+        // Everybody has rights on a temporary destination, but only its owner reads from it.
+        return has(Right.ADMINISTER, destination)
+                || isMonitor() && !destination.isTemporary() && has(readRight(destination), destination);
+    }
+
+    @Override
+    public boolean mayTrace(Scope destination) {
+        return has(Right.ADMINISTER, destination)
+                || !access.users()
+                        .decide(user, readRight(destination), destination)
+                        .isDeniedByRule();
+    }
+
+    private static Right readRight(Scope destination) {
+        return destination.kind() == Scope.Kind.TOPIC ? Right.RECEIVE : Right.BROWSE;
+    }
+
+    @Override
     public void require(Right right, Scope scope) throws RefusedException {
         Decision decision = access.users().decide(user, right, scope);
         if (!decision.isAllowed()) {
@@ -96,7 +122,7 @@ public final class Permissions implements Requester {
         if (refusals.size() >= MEMORY_LIMIT) {
             refusals.clear();
         }
-        if (refusals.add(right.label() + " " + scope)) {
+        if (scope.name().length() > Protocol.MAX_NAME_LENGTH || refusals.add(right.label() + " " + scope)) {
             note("refused", "right", right.label(), "destination", scope, "reason", decision.describe());
         }
     }
@@ -112,7 +138,10 @@ public final class Permissions implements Requester {
             if (known.size() >= MEMORY_LIMIT) {
                 known.clear();
             }
-            known.add(name);
+            // A longer name is rejected next, and must not take up memory.
+            if (name.length() <= Protocol.MAX_NAME_LENGTH) {
+                known.add(name);
+            }
         }
     }
 

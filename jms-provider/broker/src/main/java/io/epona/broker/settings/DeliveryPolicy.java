@@ -1,5 +1,8 @@
 package io.epona.broker.settings;
 
+import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
+
 /**
  * What becomes of messages that come back or expire.
  *
@@ -46,17 +49,19 @@ public record DeliveryPolicy(
 
     /** The queue for messages of a destination that were delivered too often, empty for none. */
     public String deadLetterQueueOf(String destination) {
-        return named(deadLetterQueue, destination);
+        return queueOf(deadLetterQueue, destination);
     }
 
     /** The queue for messages of a destination that have expired, empty for none. */
     public String expiryQueueOf(String destination) {
-        return named(expiryQueue, destination);
+        return queueOf(expiryQueue, destination);
     }
 
-    private static String named(String pattern, String destination) {
+    /** The queue that a pattern such as {@code DLQ.*} names for a destination. A name that gets too long is truncated. */
+    public static String queueOf(String pattern, String destination) {
         int at = pattern.indexOf(PLACE);
-        return at < 0 ? pattern : pattern.substring(0, at) + destination + pattern.substring(at + 1);
+        String name = at < 0 ? pattern : pattern.substring(0, at) + destination + pattern.substring(at + 1);
+        return Utf8.truncate(name, Protocol.MAX_NAME_LENGTH);
     }
 
     /** The destination whose messages go to a queue by a pattern of this policy; empty for any; null for none. */

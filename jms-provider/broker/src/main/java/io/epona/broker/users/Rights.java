@@ -138,6 +138,10 @@ public final class Rights {
         return new Rule.Place(scope.kind(), NamePattern.of(scope.name()));
     }
 
+    List<Rule> rules() {
+        return rules;
+    }
+
     /** @param roles of the user; none for somebody without one */
     Decision decide(Set<String> roles, Right right, Scope scope) {
         for (Rule rule : rules) {

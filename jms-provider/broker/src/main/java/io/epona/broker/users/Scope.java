@@ -52,7 +52,7 @@ public record Scope(Kind kind, String name) {
     }
 
     /** Whether it ends with the connection that has made it. */
-    boolean isTemporary() {
+    public boolean isTemporary() {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 

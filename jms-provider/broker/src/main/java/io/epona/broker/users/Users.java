@@ -3,6 +3,7 @@ package io.epona.broker.users;
 import io.epona.protocol.scram.ScramDecoys;
 import io.epona.protocol.scram.ScramVerifier;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -69,6 +70,15 @@ public final class Users {
     /** The user of this name, null if there is none. */
     public User user(String name) {
         return byName.get(name);
+    }
+
+    Set<String> names() {
+        return byName.keySet();
+    }
+
+    /** In the order in which they apply. */
+    List<Rule> rules() {
+        return rights == null ? List.of() : rights.rules();
     }
 
     /** What checks the password of a user, or of one who does not exist: then nothing fits. */

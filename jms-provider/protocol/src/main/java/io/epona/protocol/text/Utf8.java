@@ -68,6 +68,24 @@ public final class Utf8 {
         return bytes.toByteArray();
     }
 
+    /** The longest prefix of whole code points that {@link #encode} turns into at most this many bytes. */
+    public static String truncate(String text, int maxLength) {
+        if (text.length() <= maxLength / HALF_LENGTH) {
+            return text;
+        }
+        int length = 0;
+        int index = 0;
+        while (index < text.length()) {
+            int point = text.codePointAt(index);
+            length += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
+            if (length > maxLength) {
+                break;
+            }
+            index += Character.charCount(point);
+        }
+        return text.substring(0, index);
+    }
+
     /** The text of bytes; U+FFFD stands for what is none. */
     public static String decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length);

@@ -44,10 +44,8 @@ final class MessagePages {
         int bodyLimit = request.number("bodyLimit", DEFAULT_BODY, MAX_BODY);
         String selector = selector(request);
         Login login = request.login();
-        if (login.admin().queue(queue) == null) {
-            // A browser would create it.
-            throw new HttpException(HttpException.NOT_FOUND, "no such queue: name=" + queue);
-        }
+        // Fails if the queue does not exist, which a browser would create.
+        login.admin().forEachRow("browsableQueue", queue, row -> {});
         return Answer.rows(rows -> {
             try (Connection connection = login.connect();
                     Session session = connection.createSession();

@@ -70,6 +70,12 @@ public final class HttpRig implements AutoCloseable {
         return this;
     }
 
+    /** Has the broker go by a file of rights. */
+    public HttpRig withRights(Path file) throws Exception {
+        configuration.override(ConfigKey.RIGHTS, file);
+        return this;
+    }
+
     public HttpRig start() throws Exception {
         broker = ConfiguredBroker.builder(configuration).vmName(http.vmName()).start();
         http.onStarted(broker);
