@@ -6,7 +6,22 @@ import java.util.Locale;
 
 /** One of the five fields of a cron line: the values that it allows. */
 final class CronField {
+    /** Sunday is the first day of the week, 0, and also the last. */
+    private static final int LAST_SUNDAY = 7;
+
+    private static final List<String> DAY_NAMES = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
+
     private CronField() {}
+
+    /** Parses the days of the week into 1 (Monday) to 7 (Sunday). Sunday can start or end a range, however it is written. */
+    static BitSet parseWeekdays(String text) {
+        BitSet days = parse("dayOfWeek", text, 0, LAST_SUNDAY, DAY_NAMES, true);
+        if (days.get(0)) {
+            days.clear(0);
+            days.set(LAST_SUNDAY);
+        }
+        return days;
+    }
 
     /**
      * Reads {@code *}, {@code 5}, {@code 1-5}, {@code *}{@code /15}, {@code 10-50/20}, and lists of such.
@@ -15,6 +30,11 @@ final class CronField {
      * @throws IllegalArgumentException if it is none of these, naming the field
      */
     static BitSet parse(String name, String text, int min, int max, List<String> names) {
+        return parse(name, text, min, max, names, false);
+    }
+
+    /** @param isCyclic whether the lowest and the highest value mean the same */
+    private static BitSet parse(String name, String text, int min, int max, List<String> names, boolean isCyclic) {
         BitSet values = new BitSet(max + 1);
         for (String part : text.split(",", -1)) {
             String[] halves = part.split("/", -1);
@@ -25,6 +45,10 @@ final class CronField {
                     ? max
                     : value(name, ends[ends.length - 1], min, max, names);
             int step = halves.length == 1 ? 1 : value(name, halves[1], 1, max, List.of());
+            if (isCyclic && first > last) {
+                first = first == max ? min : first;
+                last = last == min && first > min ? max : last;
+            }
             if (halves.length > 2 || ends.length > 2 || first > last) {
                 throw wrong(name, part, min, max);
             }

@@ -4,6 +4,7 @@ import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
@@ -25,7 +26,6 @@ public final class CronLine {
     private static final int MONTHS = 12;
     private static final List<String> MONTH_NAMES =
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
-    private static final List<String> DAY_NAMES = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     /** The 29th of February may be so far away. */
     private static final int MAX_YEARS = 9;
 
@@ -44,11 +44,7 @@ public final class CronLine {
         hours = CronField.parse("hour", fields[1], 0, HOURS - 1, List.of());
         days = CronField.parse("dayOfMonth", fields[2], 1, MAX_DAY, List.of());
         months = CronField.parse("month", fields[3], 1, MONTHS, MONTH_NAMES);
-        weekdays = CronField.parse("dayOfWeek", fields[4], 0, DayOfWeek.SUNDAY.getValue(), DAY_NAMES);
-        if (weekdays.get(0)) {
-            // Sunday is both the first and the last day.
-            weekdays.set(DayOfWeek.SUNDAY.getValue());
-        }
+        weekdays = CronField.parseWeekdays(fields[4]);
     }
 
     /**
@@ -113,8 +109,11 @@ public final class CronLine {
 
     /** By what the clocks show on a day. */
     private Instant nextOf(LocalDate day, Instant after) {
-        for (int hour = hours.nextSetBit(0); hour >= 0; hour = hours.nextSetBit(hour + 1)) {
-            for (int minute = minutes.nextSetBit(0); minute >= 0; minute = minutes.nextSetBit(minute + 1)) {
+        LocalDateTime shown = LocalDateTime.ofInstant(after, zone);
+        LocalTime from = shown.toLocalDate().equals(day) ? shown.toLocalTime() : LocalTime.MIN;
+        for (int hour = hours.nextSetBit(from.getHour()); hour >= 0; hour = hours.nextSetBit(hour + 1)) {
+            int firstMinute = hour == from.getHour() ? from.getMinute() : 0;
+            for (int minute = minutes.nextSetBit(firstMinute); minute >= 0; minute = minutes.nextSetBit(minute + 1)) {
                 Instant due = resolve(day.atTime(hour, minute));
                 if (due.isAfter(after)) {
                     return due;

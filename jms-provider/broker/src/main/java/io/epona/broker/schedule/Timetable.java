@@ -5,30 +5,36 @@ import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Publisher;
 import io.epona.broker.destination.Destinations;
+import io.epona.broker.destination.Intake;
 import io.epona.broker.destination.Requester;
 import io.epona.broker.destination.Target;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.Origin;
+import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.OwnMessage;
 import io.epona.broker.store.Producers;
+import io.epona.protocol.ErrorCode;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the messages of schedules when they are due. The journal knows a schedule as a producer, whose sequences are the due
  * times: a message and that its time has had one are one record. So each due time has one message, whatever happens, and those
- * that passed while the broker was away have theirs afterwards. Event loop only; there is no timer without a schedule.
+ * that passed while the broker was away have theirs afterwards. So do those that find their destination paused or full: the
+ * schedule waits there in line with other producers. Event loop only; there is no timer without a schedule.
  */
 public final class Timetable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Timetable.class);
+
     /** Times are those of a clock that may be set: it is looked at this often. */
     private static final long CLOCK_CHECK_MS = 1_000;
     /** How many messages one task sends. */
     private static final int TASK_LIMIT = 100;
-    /** No message takes more, roughly. */
-    private static final long ROOM = 1024 * 1024;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -39,6 +45,9 @@ public final class Timetable {
     private final OwnMessage message = new OwnMessage();
     /** When each schedule is due next, by its number. */
     private final Map<Long, Long> nextMs = new HashMap<>();
+
+    /** The schedules whose due message could not be sent, by their numbers, until they have caught up. */
+    private final Map<Long, Overdue> overdue = new HashMap<>();
 
     private BrokerLoop.Timer timer;
 
@@ -77,6 +86,10 @@ public final class Timetable {
 
     public void remove(Schedule schedule) {
         nextMs.remove(schedule.number());
+        Overdue late = overdue.remove(schedule.number());
+        if (late != null && late.awaited != null) {
+            late.awaited.forget(late);
+        }
         state.schedules().remove(schedule, state.effects());
         if (state.producers().forget(schedule.number())) {
             state.effects().producerForgotten(schedule.number());
@@ -93,37 +106,108 @@ public final class Timetable {
         return next == NEVER ? 0 : next;
     }
 
-    private void arm() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
+    /** A schedule that is behind. Runs when the destination that it waits for accepts messages again. */
+    private final class Overdue implements Runnable {
+        private final Schedule schedule;
+        /** Null while it is retried by the timer. */
+        private Intake awaited;
+
+        private boolean isRefused;
+
+        Overdue(Schedule schedule) {
+            this.schedule = schedule;
         }
+
+        @Override
+        public void run() {
+            awaited = null;
+            sendDue(schedule, clock.time(), 1);
+            setTimer(0);
+        }
+    }
+
+    private boolean isBlocked(Schedule schedule) {
+        Overdue late = overdue.get(schedule.number());
+        return late != null && (late.awaited != null || late.isRefused);
+    }
+
+    private void arm() {
         long next = NEVER;
+        long nowMs = clock.time();
         for (Schedule schedule : state.schedules().all()) {
-            long due = nextMs(schedule);
+            long due = isBlocked(schedule) ? nowMs + CLOCK_CHECK_MS : nextMs(schedule);
             next = Math.min(next, due == 0 ? NEVER : due);
         }
         if (next != NEVER) {
-            timer = loop.schedule(Math.max(0, Math.min(CLOCK_CHECK_MS, next - clock.time())), this::run);
+            setTimer(Math.max(0, Math.min(CLOCK_CHECK_MS, next - nowMs)));
         }
+    }
+
+    private void setTimer(long delayMs) {
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = loop.schedule(delayMs, this::run);
     }
 
     private void run() {
         timer = null;
         long nowMs = clock.time();
         int left = TASK_LIMIT;
-        boolean hasRoom = !throttle.isDiskFull() && throttle.hasRoomFor(ROOM);
         for (Schedule schedule : state.schedules().all()) {
-            while (hasRoom && left > 0 && nextMs(schedule) != 0 && nextMs(schedule) <= nowMs) {
-                send(schedule, nextMs(schedule), nowMs);
-                left--;
+            Overdue late = overdue.get(schedule.number());
+            if (late == null || late.awaited == null) {
+                left -= sendDue(schedule, nowMs, left);
             }
         }
-        if (hasRoom) {
-            arm();
-        } else {
-            // What is due now is sent later.
-            timer = loop.schedule(CLOCK_CHECK_MS, this::run);
+        arm();
+    }
+
+    /** Sends the messages of a schedule that are due, up to a limit; returns how many. */
+    private int sendDue(Schedule schedule, long nowMs, int limit) {
+        int count = 0;
+        while (nextMs(schedule) != 0 && nextMs(schedule) <= nowMs) {
+            if (count == limit || !trySend(schedule, nextMs(schedule), nowMs)) {
+                return count;
+            }
+            count++;
+        }
+        overdue.remove(schedule.number());
+        return count;
+    }
+
+    private boolean trySend(Schedule schedule, long dueMs, long nowMs) {
+        try {
+            if (throttle.isDiskFull()) {
+                throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            Target target =
+                    state.destinations().target(schedule.destination(), schedule.isForQueue(), Requester.BROKER);
+            Intake intake = target.intake();
+            if (intake != null && !intake.isOpen()) {
+                postpone(schedule, intake, intake.describe());
+                return false;
+            }
+            send(schedule, target, dueMs, nowMs);
+            return true;
+        } catch (RefusedException e) {
+            postpone(schedule, null, e.getMessage());
+            return false;
+        }
+    }
+
+    /** @param intake says when to try again; null if only the timer can find out */
+    private void postpone(Schedule schedule, Intake intake, String reason) {
+        Overdue late = overdue.get(schedule.number());
+        if (late == null) {
+            LOGGER.warn("schedule is postponed: name={} dueMs={} reason={}", schedule.name(), nextMs(schedule), reason);
+            late = new Overdue(schedule);
+            overdue.put(schedule.number(), late);
+        }
+        late.awaited = intake;
+        late.isRefused = intake == null;
+        if (intake != null) {
+            intake.await(late);
         }
     }
 
@@ -136,26 +220,20 @@ public final class Timetable {
         return new OwnMessage.Fields(schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
     }
 
-    private void send(Schedule schedule, long dueMs, long nowMs) {
-        boolean isRecorded = false;
-        try {
-            Target target =
-                    state.destinations().target(schedule.destination(), schedule.isForQueue(), Requester.BROKER);
-            isRecorded = state.publisher()
-                    .publish(
-                            target,
-                            message.encode(fields(schedule, dueMs), nowMs),
-                            null,
-                            new Origin(schedule.number(), dueMs),
-                            true);
-        } catch (RefusedException e) {
-            state.publisher().logRefusal("schedule " + schedule.name(), e);
-        }
+    private void send(Schedule schedule, Target target, long dueMs, long nowMs) throws RefusedException {
+        StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);
+        throttle.checkRoomFor(encoded, target.queues().size());
+        boolean isRecorded =
+                state.publisher().publish(target, encoded, null, new Origin(schedule.number(), dueMs), true);
         if (!isRecorded) {
             // Nobody has subscribed to the topic, or there is no journal.
             state.effects().producerAdvanced(schedule.number(), dueMs);
         }
         state.producers().advance(schedule.number(), dueMs, state.effects().lastPosition());
         nextMs.remove(schedule.number());
+        Overdue late = overdue.get(schedule.number());
+        if (late != null) {
+            late.isRefused = false;
+        }
     }
 }

@@ -42,7 +42,8 @@ public final class OwnMessage {
                 .persistent(true)
                 .hasMessageId(true)
                 .hasTimestamp(true)
-                .hasBody(true);
+                .hasBody(true)
+                .grouped(fields.properties().containsKey("JMSXGroupID"));
         encoder.priority(PRIORITY)
                 .bodyKind(BodyKind.TEXT)
                 .destinationKind(fields.isForQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC)

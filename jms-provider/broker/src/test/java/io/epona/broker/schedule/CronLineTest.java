@@ -35,6 +35,8 @@ class CronLineTest {
         "0 12 * * MON-FRI, 2026-06-05T12:00:00Z, 2026-06-08T10:00:00Z",
         "0 12 * * 7, 2026-06-05T12:00:00Z, 2026-06-07T10:00:00Z",
         "0 12 13 * 5, 2026-06-05T12:00:00Z, 2026-06-12T10:00:00Z",
+        "0 12 20 * SUN-FRI, 2026-06-05T12:00:00Z, 2026-06-07T10:00:00Z",
+        "0 12 * * SAT-SUN, 2026-06-06T12:00:00Z, 2026-06-07T10:00:00Z",
         "10-50/20 * * * *, 2026-06-05T12:10:00Z, 2026-06-05T12:30:00Z",
         "5/30 * * * *, 2026-06-05T12:05:00Z, 2026-06-05T12:35:00Z",
     })
@@ -76,6 +78,7 @@ class CronLineTest {
         "60 3 * * *, field=minute value=60 allowed=0..59",
         "0 3 * JANUARY *, field=month value=JANUARY",
         "5-1 * * * *, field=minute value=5-1",
+        "0 0 * * FRI-MON, field=dayOfWeek value=FRI-MON",
         "*/0 * * * *, field=minute value=0",
         "0 0 31 2 *, never comes due",
     })

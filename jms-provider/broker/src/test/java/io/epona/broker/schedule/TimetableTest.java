@@ -10,8 +10,11 @@ import io.epona.broker.destination.Policies;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
 import io.epona.broker.queue.Deadlines;
+import io.epona.broker.queue.EntryGroup;
+import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.Recovery;
+import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.store.EffectWriter.StoredMessage;
@@ -33,31 +36,37 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages of schedules, by a clock of the test's. */
 class TimetableTest {
-    private static final CoreSettings SETTINGS = new CoreSettings(
-            Limits.defaults(),
-            CoreSettings.DEFAULT_GRACE_MS,
-            true,
-            Durability.FSYNC,
-            DestinationSettings.DEFAULT,
-            Users.none(),
-            CoreSettings.Transactions.DEFAULT);
-
     @TempDir
     Path directory;
 
     private final List<Runnable> scheduled = new ArrayList<>();
     private long nowMs = Instant.parse("2026-03-28T12:00:30Z").toEpochMilli();
+    private long lastDelayMs;
+    private CoreSettings settings = settings(DestinationSettings.DEFAULT);
     private Journal journal;
     private BrokerState state;
     private Timetable timetable;
 
+    private static CoreSettings settings(DestinationSettings destinations) {
+        return new CoreSettings(
+                Limits.defaults(),
+                CoreSettings.DEFAULT_GRACE_MS,
+                true,
+                Durability.FSYNC,
+                destinations,
+                Users.none(),
+                CoreSettings.Transactions.DEFAULT);
+    }
+
     @BeforeEach
     void start() throws Exception {
         state = BrokerState.begin(
-                SETTINGS, new Policies(DestinationSettings.DEFAULT), new Deadlines(), queue -> {}, () -> nowMs);
+                settings, new Policies(DestinationSettings.DEFAULT), new Deadlines(), queue -> {}, () -> nowMs);
         Recovery recovery = new Recovery(state);
         DurabilityListener listener = new DurabilityListener() {
             @Override
@@ -76,6 +85,7 @@ class TimetableTest {
         BrokerLoop loop = new BrokerLoop() {
             @Override
             public Timer schedule(long delayMs, Runnable task) {
+                lastDelayMs = delayMs;
                 scheduled.add(task);
                 return () -> scheduled.remove(task);
             }
@@ -116,6 +126,12 @@ class TimetableTest {
         List<Runnable> due = List.copyOf(scheduled);
         scheduled.clear();
         due.forEach(Runnable::run);
+        state.destinations().targets().release();
+    }
+
+    private void set(Map<String, String> properties) throws Exception {
+        MessageQueue queue = state.destinations().createQueue("jobs");
+        state.destinations().setProperties(queue, DestinationProperties.NONE.with(properties));
     }
 
     private void add(String name, String cron) {
@@ -161,6 +177,80 @@ class TimetableTest {
         pass(Duration.ofHours(-1));
         pass(Duration.ofHours(1));
         assertEquals(List.of("2026-03-28T13:00:00Z"), sent());
+    }
+
+    @Test
+    void shouldPostponeWhileSendersArePausedAlsoOverARestart() throws Exception {
+        set(Map.of("paused", "senders"));
+        add("hourly", "0 * * * *");
+        pass(Duration.ofHours(1));
+        restart();
+        pass(Duration.ofHours(1));
+        assertEquals(List.of(), sent());
+        assertEquals(1_000, lastDelayMs, "a postponed schedule must not keep the loop busy");
+
+        set(Map.of());
+        pass(Duration.ZERO);
+        pass(Duration.ZERO);
+
+        assertEquals(List.of("2026-03-28T13:00:00Z", "2026-03-28T14:00:00Z"), sent());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"block", "refuse"})
+    void shouldCatchUpOnlyAsFarAsTheLimitAllows(String atLimit) throws Exception {
+        set(Map.of("maxMessages", "1", "atLimit", atLimit));
+        add("hourly", "0 * * * *");
+        pass(Duration.ofHours(5));
+        assertEquals(List.of("2026-03-28T13:00:00Z"), sent());
+
+        set(Map.of("maxMessages", "3", "atLimit", atLimit));
+        pass(Duration.ZERO);
+        pass(Duration.ZERO);
+
+        assertEquals(List.of("2026-03-28T13:00:00Z", "2026-03-28T14:00:00Z", "2026-03-28T15:00:00Z"), sent());
+    }
+
+    @Test
+    void shouldDropWhatWasPostponedWhenTheScheduleIsDeleted() throws Exception {
+        set(Map.of("paused", "senders"));
+        add("hourly", "0 * * * *");
+        pass(Duration.ofHours(1));
+
+        timetable.remove(state.schedules().find("hourly"));
+        set(Map.of());
+        pass(Duration.ofHours(1));
+
+        assertEquals(List.of(), sent());
+    }
+
+    @Test
+    void shouldPostponeWhileTheDestinationIsMissingAndCannotBeCreated() throws Exception {
+        settings = settings(DestinationSettings.DEFAULT.autoCreated(false));
+        restart();
+        add("hourly", "0 * * * *");
+        pass(Duration.ofHours(1));
+        assertEquals(1_000, lastDelayMs);
+
+        state.destinations().createQueue("jobs");
+        pass(Duration.ofSeconds(1));
+
+        assertEquals(List.of("2026-03-28T13:00:00Z"), sent());
+    }
+
+    @Test
+    void shouldPutItsMessagesIntoTheGroupThatItsPropertiesName() {
+        CronLine line = CronLine.parse("0 * * * *", ZoneId.of("UTC"));
+        long number = state.publisher().takeNumber();
+        timetable.add(new Schedule(number, "hourly", line, true, "jobs", Map.of("JMSXGroupID", "g"), "go"));
+
+        pass(Duration.ofHours(1));
+
+        List<Boolean> areGrouped = new ArrayList<>();
+        state.destinations()
+                .findQueue("jobs")
+                .forEach((chunk, index) -> areGrouped.add(chunk.group(index) != EntryGroup.NONE));
+        assertEquals(List.of(true), areGrouped);
     }
 
     @Test
