@@ -295,8 +295,10 @@ public final class BranchCompletion {
             return BranchAnswer.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
             return new BranchAnswer(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());
+        } else if (!new UndecidedWork(space, destinations).deadLetter(branch)) {
+            return BranchAnswer.protocol("a destination of the branch has no dead-letter queue: xid=" + branch.xid());
         }
-        new UndecidedWork(space, destinations).deadLetter(branch);
+        LOGGER.warn("messages of an undecided transaction are dead-lettered: xid={}", branch.xid());
         complete(branch, BranchOutcome.ROLLED_BACK);
         return BranchAnswer.OK;
     }

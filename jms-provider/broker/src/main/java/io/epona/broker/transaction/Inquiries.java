@@ -6,6 +6,7 @@ import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Publisher;
 import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.Requester;
+import io.epona.broker.destination.Target;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.store.EffectWriter;
@@ -15,23 +16,34 @@ import io.epona.broker.store.Producers;
 import io.epona.protocol.Inquiry;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks how transactions ended whose messages are prepared and which nobody decides: by a message to the queue of their group,
  * from which any process of the group takes it. Who does not know gives it back, and it comes again later, as any message does.
- * Branches of other transaction managers are not asked about. Event loop only.
+ * A question that is lost, for example purged or dead-lettered, is asked again. Branches of other transaction managers are not
+ * asked about. Event loop only.
  */
 public final class Inquiries {
-    /** How long to wait for the next answer; whoever asks knows when to give up. */
-    private static final Map<String, String> PATIENCE = Map.of(
+    private static final Logger LOGGER = LoggerFactory.getLogger(Inquiries.class);
+
+    /** The properties of a queue of questions, unless it has others. The checker decides when to give up. */
+    private static final Map<String, String> BACKOFF = Map.of(
             "maxDeliveries", "0",
             "redeliveryDelayMs", "5000",
             "redeliveryBackoff", "2",
             "maxRedeliveryDelayMs", "3600000");
+
+    /** How often the broker looks for undecided transactions whose question is lost. */
+    private static final long SWEEP_MS = 60_000;
 
     private static final long ROOM_PAUSE_MS = 1_000;
     private static final long ROOM = 64 * 1024;
@@ -44,8 +56,12 @@ public final class Inquiries {
     private final State state;
     private final OwnMessage message = new OwnMessage();
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::ms));
+    /** Branches whose question was sent; the sweep removes those that are decided. */
+    private final Set<Branch> asked = new LinkedHashSet<>();
+
     private BrokerLoop.Timer timer;
     private long timerMs;
+    private boolean isSweepScheduled;
 
     /** What it works on. */
     public record State(Destinations destinations, Publisher publisher, Producers producers, EffectWriter effects) {}
@@ -63,10 +79,51 @@ public final class Inquiries {
     /** The broker begins to serve: transactions may have been left undecided before. */
     public void begin() {
         store.onPrepared(this::add);
-        store.all().stream()
-                .filter(branch -> branch.is(Branch.State.PREPARED))
-                .filter(branch -> state.producers().lastSequence(branch.number()) != ASKED)
-                .forEach(this::add);
+        for (Branch branch : store.all()) {
+            if (state.producers().lastSequence(branch.number()) == ASKED) {
+                asked.add(branch);
+            } else if (branch.is(Branch.State.PREPARED)) {
+                add(branch);
+            }
+        }
+        sweep();
+    }
+
+    /** A group whose queue is empty has no question left, in flight or delayed, so its undecided transactions need new ones. */
+    private void sweep() {
+        isSweepScheduled = false;
+        asked.removeIf(branch -> store.find(branch.xid()) != branch);
+        for (Branch branch : List.copyOf(asked)) {
+            MessageQueue queue = state.destinations().findQueue(queueOf(branch));
+            if (queue == null || queue.messageCount() == 0) {
+                LOGGER.warn("question about an undecided transaction is lost, asking again: xid={}", branch.xid());
+                asked.remove(branch);
+                add(clock.time(), branch);
+            } else if (!throttle.isDiskFull()) {
+                configure(queue);
+            }
+        }
+        scheduleSweep();
+    }
+
+    private void scheduleSweep() {
+        if (!isSweepScheduled && !asked.isEmpty()) {
+            isSweepScheduled = true;
+            loop.schedule(SWEEP_MS, this::sweep);
+        }
+    }
+
+    private static String queueOf(Branch branch) {
+        return Inquiry.queueOf(new String(branch.xid().getBranchQualifier(), StandardCharsets.UTF_8));
+    }
+
+    /** The queue mostly exists before the first question, without properties: the checker's consumer has created it. */
+    private void configure(MessageQueue queue) {
+        Map<String, String> own = state.destinations().properties(queue.name(), false).values();
+        if (!own.keySet().containsAll(BACKOFF.keySet())) {
+            state.destinations()
+                    .setProperties(queue, DestinationProperties.NONE.with(BACKOFF).with(own));
+        }
     }
 
     private void add(Branch branch) {
@@ -102,43 +159,41 @@ public final class Inquiries {
             if (store.find(branch.xid()) != branch) {
                 // Most are decided by the time.
                 continue;
-            } else if (throttle.isDiskFull() || !throttle.hasRoomFor(ROOM)) {
+            } else if (throttle.isDiskFull() || !throttle.hasRoomFor(ROOM) || !ask(branch, nowMs)) {
                 due.add(new Due(nowMs + ROOM_PAUSE_MS, branch));
-            } else {
-                ask(branch, nowMs);
             }
         }
         arm();
+        scheduleSweep();
     }
 
-    private void ask(Branch branch, long nowMs) {
-        String group = new String(branch.xid().getBranchQualifier(), StandardCharsets.UTF_8);
-        String id = new String(branch.xid().getGlobalTransactionId(), StandardCharsets.UTF_8);
-        String queue = Inquiry.queueOf(group);
+    /** Returns false if the queue is paused or full. */
+    private boolean ask(Branch branch, long nowMs) {
+        String queue = queueOf(branch);
         try {
-            if (state.destinations().findQueue(queue) == null) {
-                MessageQueue made = state.destinations().createQueue(queue);
-                state.destinations().setProperties(made, DestinationProperties.NONE.with(PATIENCE));
+            configure(state.destinations().createQueue(queue));
+            Target target = state.destinations().target(queue, true, Requester.BROKER);
+            if (target.intake() != null && !target.intake().isOpen()) {
+                return false;
             }
-            state.publisher()
-                    .publish(
-                            state.destinations().target(queue, true, Requester.BROKER),
-                            message.encode(
-                                    new OwnMessage.Fields(
-                                            true,
-                                            queue,
-                                            "ID:" + Long.toHexString(branch.number()) + "-" + ASKED,
-                                            Map.of(Inquiry.XID, branch.xid().toString()),
-                                            id),
-                                    nowMs),
-                            null,
-                            new Origin(branch.number(), ASKED),
-                            true);
+            Origin origin = new Origin(branch.number(), ASKED);
+            state.publisher().publish(target, message.encode(question(branch), nowMs), null, origin, true);
             state.producers().advance(branch.number(), ASKED, state.effects().lastPosition());
             // That it was asked about need not be known for ever: to ask twice does no harm.
             state.producers().abandon(branch.number(), nowMs);
         } catch (RefusedException e) {
             state.publisher().logRefusal("inquiry about " + branch.xid(), e);
         }
+        asked.add(branch);
+        return true;
+    }
+
+    private static OwnMessage.Fields question(Branch branch) {
+        return new OwnMessage.Fields(
+                true,
+                queueOf(branch),
+                "ID:" + Long.toHexString(branch.number()) + "-" + ASKED,
+                Map.of(Inquiry.XID, branch.xid().toString()),
+                new String(branch.xid().getGlobalTransactionId(), StandardCharsets.UTF_8));
     }
 }

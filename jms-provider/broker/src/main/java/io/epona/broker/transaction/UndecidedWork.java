@@ -26,12 +26,17 @@ final class UndecidedWork {
         this.destinations = destinations;
     }
 
-    void deadLetter(Branch branch) {
+    /** Returns false, and sends nothing, if a message has no dead-letter queue. */
+    boolean deadLetter(Branch branch) {
         // A queue that is made now is a group of its own.
         Queue<Target> targets = new ArrayDeque<>();
         forEach(branch, message -> targets.add(targetOf(message)));
+        if (targets.contains(Target.NOWHERE)) {
+            return false;
+        }
         forEach(branch, message -> send(message, targets.remove()));
         branch.work().clear();
+        return true;
     }
 
     private void forEach(Branch branch, Consumer<StoredMessage> visitor) {

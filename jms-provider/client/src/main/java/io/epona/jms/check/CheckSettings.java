@@ -53,7 +53,7 @@ public record CheckSettings(
         return text;
     }
 
-    /** Asks after ten seconds, and dead-letters after twenty answers that say nothing, which takes some nine hours. */
+    /** Asks after ten seconds, and dead-letters after twenty answers that say nothing, which takes about ten hours. */
     public static CheckSettings of(String uri, String group) {
         return new CheckSettings(uri, null, null, group, DEFAULT_SECONDS, DEFAULT_CHECKS, true);
     }

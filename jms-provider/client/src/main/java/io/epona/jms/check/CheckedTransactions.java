@@ -58,7 +58,7 @@ public final class CheckedTransactions implements AutoCloseable {
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
         Way way = new Way(EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
         ClientLink link =
-                ClientLink.connect(way, failure -> LOG.debug("connection for decisions is lost: {}", failure));
+                ClientLink.connect(way, failure -> LOG.warn("checked transactions have lost the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {
@@ -159,7 +159,9 @@ public final class CheckedTransactions implements AutoCloseable {
         try {
             branches.complete(verb, xid);
         } catch (XAException e) {
-            if (e.errorCode != XAException.XAER_NOTA) {
+            if (e.errorCode == XAException.XAER_RMFAIL || e.errorCode == XAException.XAER_PROTO) {
+                throw JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
+            } else if (e.errorCode != XAException.XAER_NOTA) {
                 throw JmsErrors.of(
                         ErrorCode.TRANSACTION_ROLLED_BACK, "transaction has ended otherwise: " + e.getMessage(), e);
             }

@@ -9,6 +9,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class Questions implements MessageListener {
 
     /** Ends transactions. */
     interface Decider {
+        /** @throws TransactionRolledBackException if it has ended otherwise; after any other exception it may be undecided */
         void decide(BranchVerb verb, BranchXid xid) throws JMSException;
     }
 
@@ -44,17 +47,28 @@ final class Questions implements MessageListener {
                 .setMessageListener(new Questions(session, settings, checker, decider));
     }
 
+    /** Always ends the session's transaction: a question that stayed in it would be consumed by the next commit. */
     @Override
     public void onMessage(Message question) {
+        boolean isAnswered = false;
         try {
-            if (answer(question)) {
+            isAnswered = answer(question);
+        } catch (JMSException e) {
+            LOG.warn("question about a transaction could not be answered: group={}", settings.group(), e);
+        } finally {
+            settle(isAnswered);
+        }
+    }
+
+    private void settle(boolean isAnswered) {
+        try {
+            if (isAnswered) {
                 session.commit();
             } else {
                 session.rollback();
             }
         } catch (JMSException e) {
-            // It comes again.
-            LOG.warn("question about a transaction could not be answered: group={}", settings.group(), e);
+            LOG.warn("question about a transaction will be redelivered: group={}", settings.group(), e);
         }
     }
 
@@ -83,7 +97,7 @@ final class Questions implements MessageListener {
 
     private Outcome outcome(String id) {
         try {
-            return checker.check(id);
+            return Objects.requireNonNull(checker.check(id), "checker returned null");
         } catch (Exception e) {
             LOG.warn("checker does not know how a transaction ended: id={} group={}", id, settings.group(), e);
             return Outcome.UNKNOWN;
@@ -91,6 +105,11 @@ final class Questions implements MessageListener {
     }
 
     private void end(BranchVerb verb, BranchXid xid) throws JMSException {
-        decider.decide(verb, xid);
+        try {
+            decider.decide(verb, xid);
+        } catch (TransactionRolledBackException e) {
+            // An operator or another process has decided, so to ask again changes nothing.
+            LOG.warn("transaction was already decided otherwise: xid={} wanted={}", xid, verb, e);
+        }
     }
 }

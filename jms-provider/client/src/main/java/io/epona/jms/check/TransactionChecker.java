@@ -18,7 +18,7 @@ public interface TransactionChecker {
      * commit. {@link IdTable#outcome} makes sure.
      *
      * @param id as it was given when its messages were sent
-     * @throws Exception of any kind, which means as much as {@link Outcome#UNKNOWN}
+     * @throws Exception of any kind, which means as much as {@link Outcome#UNKNOWN}; so does null
      */
     Outcome check(String id) throws Exception;
 }

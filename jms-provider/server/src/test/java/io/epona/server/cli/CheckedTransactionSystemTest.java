@@ -180,7 +180,7 @@ class CheckedTransactionSystemTest {
     /** Questions come again at once. */
     private void setPause() throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            admin.setQueueProperties("CHECK.orders", true, Map.of("maxDeliveries", "0"));
+            admin.setQueueProperties("CHECK.orders", true, Map.of("redeliveryDelayMs", "0"));
         }
     }
 }
