@@ -32,6 +32,8 @@ public final class ScheduleRequests implements RequestHandler {
     /** How many there may be: each is looked at when one is due. */
     private static final int LIMIT = 10_000;
 
+    private static final int CRON_VERSION = 7;
+
     private final BrokerState state;
     private final Timetable timetable;
     private final Answers answers;
@@ -89,6 +91,9 @@ public final class ScheduleRequests implements RequestHandler {
             ScheduleSize.check(properties, body);
             return parse(cron, zone);
         });
+        if (line.needsEffectsVersion7() && !state.effects().format().allows(CRON_VERSION)) {
+            throw refused("cron line is not understood by all nodes, upgrade them first: cron=\"" + cron + '"');
+        }
         state.destinations().target(destination, isForQueue, connection.permissions());
         long number = state.publisher().takeNumber();
         timetable.add(new Schedule(number, name, line, isForQueue, destination, properties, body));

@@ -130,6 +130,17 @@ public final class CronLine {
                 : ZonedDateTime.ofLocal(time, zone, null).toInstant();
     }
 
+    /**
+     * Whether a release that reads effects version 6 only may refuse this line, and with it the journal: it takes no range with
+     * Sunday at the wrong end, and takes six days of the week with Sunday for all seven.
+     */
+    public boolean needsEffectsVersion7() {
+        String weekdayField = text.strip().split("\\s+")[FIELDS - 1];
+        boolean hasSixDays = weekdays.cardinality() == DayOfWeek.SUNDAY.getValue() - 1;
+        return weekdayField.matches("(?i).*(-(SUN|0+\\b)|7-).*")
+                || hasSixDays && weekdays.get(DayOfWeek.SUNDAY.getValue()) && days.cardinality() < MAX_DAY;
+    }
+
     /** The time zone. */
     public ZoneId zone() {
         return zone;
