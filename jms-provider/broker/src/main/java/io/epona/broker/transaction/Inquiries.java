@@ -119,10 +119,12 @@ public final class Inquiries {
 
     /** The queue mostly exists before the first question, without properties: the checker's consumer has created it. */
     private void configure(MessageQueue queue) {
-        Map<String, String> own = state.destinations().properties(queue.name(), false).values();
+        Map<String, String> own =
+                state.destinations().properties(queue.name(), false).values();
         if (!own.keySet().containsAll(BACKOFF.keySet())) {
             state.destinations()
-                    .setProperties(queue, DestinationProperties.NONE.with(BACKOFF).with(own));
+                    .setProperties(
+                            queue, DestinationProperties.NONE.with(BACKOFF).with(own));
         }
     }
 
