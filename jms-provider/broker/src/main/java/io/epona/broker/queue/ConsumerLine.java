@@ -128,7 +128,11 @@ final class ConsumerLine {
     }
 
     private boolean mayTake(QueueConsumer consumer) {
-        return consumer.canTake() && (!isExclusive || consumer == chosen);
+        return consumer.canTake() && !isStandby(consumer);
+    }
+
+    boolean isStandby(QueueConsumer consumer) {
+        return isExclusive && consumer != chosen;
     }
 
     /** Says whether one consumer alone gets messages. */

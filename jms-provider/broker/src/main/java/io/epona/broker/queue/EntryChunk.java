@@ -449,6 +449,11 @@ public final class EntryChunk {
         lane.hold(this, index);
     }
 
+    /** Undoes {@link #holdGroup} if the group is at a consumer of this session, which works on the branch again. */
+    public void resumeGroup(int index, Object session) {
+        lane.resume(this, index, session);
+    }
+
     /** Whether the message came back and waits for its next delivery, before which it does not expire. */
     boolean isRetried(int index) {
         return state(index) == EntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, duesMs[index]);

@@ -10,4 +10,7 @@ interface EntryWatch {
 
     /** A branch of a distributed transaction has consumed a message that is in flight. */
     void hold(EntryChunk chunk, int index);
+
+    /** A session works again on the branch that has consumed a message. */
+    void resume(EntryChunk chunk, int index, Object session);
 }

@@ -172,7 +172,7 @@ final class Groups implements EntryWatch {
         long key = EntryGroup.key(chunk.group(index));
         if (key != EntryGroup.NONE) {
             int row = findOrAdd(key);
-            boolean isAlone = table.get(row, COUNTS) == ONE_IN_FLIGHT;
+            boolean isAlone = table.get(row, COUNTS) / ONE_IN_FLIGHT == 1;
             // One may have acknowledged its messages, and another have the next: until that is clear nobody gets more.
             int number = numberOf(consumer);
             setOwner(row, isAlone || owner(row) == number ? number : NOBODY, era);
@@ -234,6 +234,27 @@ final class Groups implements EntryWatch {
             leave(chunk, index);
             chunk.setGroup(index, EntryGroup.withHeld(chunk.group(index), true));
             enter(chunk, index);
+            QueueConsumer owner = ownerOfLocked(chunk, index);
+            if (owner != null) {
+                owner.setInResumedBranch(false);
+            }
+        }
+    }
+
+    /** The open consumer that has the group of a locked message, null if there is none. */
+    private QueueConsumer ownerOfLocked(EntryChunk chunk, int index) {
+        return owners.get(owner(table.find(EntryGroup.key(chunk.group(index)))));
+    }
+
+    /** The same branch may go on with the group, even if another consumer waits for it: the branch cannot end before. */
+    @Override
+    public void resume(EntryChunk chunk, int index, Object session) {
+        QueueConsumer owner = chunk.group(index) == EntryGroup.NONE ? null : ownerOfLocked(chunk, index);
+        if (owner != null && owner.session() == session) {
+            owner.setInResumedBranch(true);
+            leave(chunk, index);
+            enter(chunk, index);
+            onWork.run();
         }
     }
 
@@ -349,7 +370,7 @@ final class Groups implements EntryWatch {
         era++;
         leaving.removeIf(former -> former.inFlightCount() == 0);
         for (QueueConsumer former : leaving) {
-            if (former.isOfSessionOf(consumer)) {
+            if (former.session() == consumer.session()) {
                 former.forEachInFlight((chunk, index) -> inherit(former, consumer, chunk.group(index)));
             }
         }

@@ -74,6 +74,13 @@ final class Lane {
         }
     }
 
+    /** A session works again on the branch that has consumed a message. */
+    void resume(EntryChunk chunk, int index, Object session) {
+        if (groups != null) {
+            groups.resume(chunk, index, session);
+        }
+    }
+
     /** Says to which group the message belongs that was added last. */
     void setLastGroup(long group) {
         last.setGroup(last.size() - 1, group);

@@ -36,6 +36,8 @@ public final class QueueConsumer {
     private boolean takesGroupsSingly;
     private boolean saysWhenStarved;
     private boolean isStarved;
+    /** Whether its session works again on a branch that has consumed messages of its groups. */
+    private boolean isInResumedBranch;
 
     /** A consumer of all messages. */
     public QueueConsumer(MessageQueue queue, DeliveryTarget target) {
@@ -229,7 +231,11 @@ public final class QueueConsumer {
 
     /** Whether it will settle what it has if it gets no more of it. */
     boolean maySettleFirst() {
-        return saysWhenStarved && !isStarved;
+        return saysWhenStarved && !isStarved && !isInResumedBranch;
+    }
+
+    void setInResumedBranch(boolean isResumed) {
+        isInResumedBranch = isResumed;
     }
 
     int groupOwner() {
@@ -257,8 +263,13 @@ public final class QueueConsumer {
         offers.removeFirst();
     }
 
-    boolean isOfSessionOf(QueueConsumer other) {
-        return target.session() == other.target.session();
+    Object session() {
+        return target.session();
+    }
+
+    /** Whether the queue is exclusive, and another consumer has it or has yet to settle messages of it. */
+    public boolean isStandby() {
+        return queue.line().isStandby(this);
     }
 
     /** Shows the entries that it has in flight. */

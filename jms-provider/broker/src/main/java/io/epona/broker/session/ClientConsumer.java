@@ -232,9 +232,8 @@ final class ClientConsumer implements DeliveryTarget {
         } else if (hasHoldEnded && !consumer.queue().awaitedHolders().isEmpty()) {
             // Of the holders that are awaited after a restart, one may have got the message meanwhile.
             return false;
-        } else if (hasHoldEnded && consumer.queue().isGroupElsewhere(messageNumber, consumer)) {
-            // Another consumer goes on with the group of the message, which follows when that one has settled what it
-            // has.
+        } else if (hasHoldEnded && (consumer.isStandby() || queue().isGroupElsewhere(messageNumber, consumer))) {
+            // Another consumer has taken over the exclusive queue, or the group of the message.
             return false;
         }
         HeldState state = consumer.queue().lockHeld(messageNumber, (chunk, index) -> {

@@ -101,10 +101,13 @@ public final class Branch {
     void enter(BranchMember session) {
         workers.add(session);
         producers.add(session.producerId());
+        work.resumeGroups(session);
     }
 
     void leave(BranchMember session) {
-        workers.remove(session);
+        if (workers.remove(session)) {
+            work.holdGroups();
+        }
     }
 
     /** Whether a session works on it at this moment. */
@@ -159,7 +162,6 @@ public final class Branch {
     /** @param branchNumber under which the journal speaks of it */
     public void prepare(long branchNumber, long nowMs) {
         become(State.PREPARED);
-        work.holdGroups();
         number = branchNumber;
         preparedMs = nowMs;
     }

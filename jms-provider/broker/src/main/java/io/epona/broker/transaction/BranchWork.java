@@ -6,6 +6,8 @@ import io.epona.broker.destination.Intake;
 import io.epona.broker.destination.Sender;
 import io.epona.broker.destination.Target;
 import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.EntryGroup;
+import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
@@ -34,6 +36,8 @@ public final class BranchWork {
 
     private final Map<MessageQueue, LockedMessages> consumed = new IdentityHashMap<>();
     private long memoryLength;
+    /** Whether a consumed message belongs to a group. */
+    private boolean hasGroups;
 
     BranchWork(MessageMemory memory, LargeTransactions transactions) {
         this.memory = memory;
@@ -82,13 +86,27 @@ public final class BranchWork {
         return larges;
     }
 
+    /** The message's group waits from now on: no other transaction may overtake this one, which can still roll back. */
     public void addConsumed(MessageQueue queue, EntryChunk chunk, int index) {
         consumed.computeIfAbsent(queue, key -> new LockedMessages()).add(chunk, index);
+        hasGroups |= chunk.group(index) != EntryGroup.NONE;
+        chunk.holdGroup(index);
     }
 
-    /** It waits for a decision, and so do the groups of what was consumed. */
+    /** A session works on the branch again, and its consumers may go on with the groups of what was consumed. */
+    void resumeGroups(BranchMember session) {
+        forEachIfGrouped((chunk, index) -> chunk.resumeGroup(index, session));
+    }
+
+    /** A session has left the branch, so the groups wait again. */
     void holdGroups() {
-        consumed().values().forEach(messages -> messages.forEach(EntryChunk::holdGroup));
+        forEachIfGrouped(EntryChunk::holdGroup);
+    }
+
+    private void forEachIfGrouped(EntryVisitor visitor) {
+        if (hasGroups) {
+            consumed().values().forEach(messages -> messages.forEach(visitor));
+        }
     }
 
     boolean isEmpty() {

@@ -20,7 +20,6 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,8 +46,7 @@ public final class SessionBranches {
 
     private final StrandedWork stranded = new StrandedWork();
     private final Chunks chunks = new Chunks();
-    /** Parts that have ended, of branches that are not prepared. */
-    private final List<BranchPart> ended = new ArrayList<>();
+    private final EndedParts ended;
 
     private final Set<BranchXid> suspended = new HashSet<>();
     private final Map<Integer, BranchAnswer> answers = new HashMap<>();
@@ -95,6 +93,7 @@ public final class SessionBranches {
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
+        this.ended = new EndedParts(consumers.fence());
         this.replay = new BranchReplay(context, sends);
         this.replayLimit = context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES);
         this.ends = new BranchEnds(context, requests);
@@ -185,13 +184,9 @@ public final class SessionBranches {
             throw BranchAnswer.failure(
                     XAException.XAER_NOTA, "no session of this process has worked on the branch: xid=" + xid);
         } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
-            int code = isInvolved(xid) ? XAException.XAER_PROTO : XAException.XAER_NOTA;
+            int code = ended.of(xid).isEmpty() ? XAException.XAER_NOTA : XAException.XAER_PROTO;
             throw BranchAnswer.failure(code, "branch is not suspended: xid=" + xid);
         }
-    }
-
-    private boolean isInvolved(BranchXid xid) {
-        return ended.stream().anyMatch(part -> part.xid().equals(xid));
     }
 
     /** Whether one more message, be it of a branch or not, can wait for a link. Lock held. */
@@ -230,7 +225,7 @@ public final class SessionBranches {
             boolean isEarly = false;
             BranchPart part = isActive() && current.xid().equals(xid) ? current : null;
             if (part == null) {
-                part = lastEnded(xid);
+                part = ended.last(xid);
                 if (kind == BranchEnd.SUSPEND) {
                     throw BranchAnswer.failure(
                             XAException.XAER_PROTO, "session does not work on this branch: xid=" + xid);
@@ -264,15 +259,6 @@ public final class SessionBranches {
         } finally {
             context.monitor().unlock();
         }
-    }
-
-    private BranchPart lastEnded(BranchXid xid) throws XAException {
-        for (int i = ended.size() - 1; i >= 0; i--) {
-            if (ended.get(i).xid().equals(xid)) {
-                return ended.get(i);
-            }
-        }
-        throw BranchAnswer.failure(XAException.XAER_NOTA, "session has no part in this branch: xid=" + xid);
     }
 
     private void awaitEnd(BranchPart part) throws JMSException, XAException {
@@ -318,8 +304,7 @@ public final class SessionBranches {
     int awaitParts(BranchXid xid, SessionContext speaker) throws JMSException {
         context.monitor().lock();
         try {
-            List<BranchPart> parts =
-                    ended.stream().filter(part -> part.xid().equals(xid)).toList();
+            List<BranchPart> parts = ended.of(xid);
             if (!parts.isEmpty()) {
                 SessionMonitor monitor = context.monitor();
                 monitor.awaitUninterruptibly(
@@ -389,6 +374,9 @@ public final class SessionBranches {
         context.monitor().lock();
         try {
             drop(xid);
+            if (isCommitted) {
+                consumers.fence().onCommitted(xid);
+            }
             if (isCommitted && stranded.onCommitted(xid)) {
                 owner.offer();
             }
@@ -401,14 +389,7 @@ public final class SessionBranches {
     private void drop(BranchXid xid) {
         assert context.monitor().isHeld();
         suspended.remove(xid);
-        for (Iterator<BranchPart> each = ended.iterator(); each.hasNext(); ) {
-            BranchPart part = each.next();
-            if (part.xid().equals(xid)) {
-                each.remove();
-                part.sends().forEach(chunks::giveBack);
-                part.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
-            }
-        }
+        ended.drop(xid, chunks);
         owner.forgetSettled();
     }
 
@@ -457,6 +438,10 @@ public final class SessionBranches {
             current.doom();
         }
         return isOfCurrent;
+    }
+
+    public void onLost() {
+        ended.onLinkLost();
     }
 
     public void prepareReplay() {

@@ -68,7 +68,7 @@ public final class ClientSession implements SessionBranches.Owner {
         Consumers consumers = new Consumers(context.writer());
         acknowledgements = new Acknowledgements(context, consumers);
         transaction = new Transaction(sends, consumers);
-        flow = new ConsumerFlow(context.writer());
+        flow = new ConsumerFlow(context.writer(), consumers.fence());
         ConsumerOpening consumerOpening = new ConsumerOpening(context, consumers, flow, requests, link::report);
         branches = new SessionBranches(context, this, link, sends, consumers, acknowledgements, requests);
         SessionOpening opening =

@@ -50,6 +50,7 @@ final class SessionOpening {
         context.phase().moveTo(Phase.UNLINKED);
         sends.onLost();
         consumers.onLost();
+        branches.onLost();
         context.monitor().setReachable(false);
     }
 

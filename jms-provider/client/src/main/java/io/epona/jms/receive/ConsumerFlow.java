@@ -10,10 +10,13 @@ public final class ConsumerFlow {
     /** Those that have no credit until the start: what they were given would be seen by nobody. */
     private final List<ClientConsumer> waiting = new ArrayList<>();
 
+    private final GroupFence fence;
+
     private boolean isStarted;
     private boolean isRecovering;
 
-    public ConsumerFlow(FrameWriter writer) {
+    public ConsumerFlow(FrameWriter writer, GroupFence fence) {
+        this.fence = fence;
         this.writer = writer;
     }
 
@@ -39,6 +42,11 @@ public final class ConsumerFlow {
     }
 
     public boolean mayShow(ClientConsumer consumer) {
+        return isFlowing(consumer) && !fence.isUp();
+    }
+
+    /** As {@link #mayShow}, but for the fence. */
+    boolean isFlowing(ClientConsumer consumer) {
         return isStarted && !isRecovering && consumer.isOpenOnLink() && !consumer.isClosing();
     }
 
@@ -51,7 +59,7 @@ public final class ConsumerFlow {
         if (!isStarted) {
             waiting.removeIf(other -> other == consumer || other.isClosing());
             waiting.add(consumer);
-        } else if (!isRecovering && consumer.isOpenOnLink() && !consumer.isClosing()) {
+        } else if (isFlowing(consumer) && !fence.isDraining()) {
             consumer.prefetch().grantAll(consumer, writer);
         }
     }

@@ -18,6 +18,7 @@ public final class Consumers {
     private final FreshQueue<ClientConsumer> marked = new FreshQueue<>();
 
     private final WaitingTable waiting = new WaitingTable();
+    private final GroupFence fence = new GroupFence();
     private final FrameWriter writer;
 
     public Consumers(FrameWriter writer) {
@@ -27,6 +28,10 @@ public final class Consumers {
     /** Where the deliveries lie that they have not shown. */
     WaitingTable waiting() {
         return waiting;
+    }
+
+    public GroupFence fence() {
+        return fence;
     }
 
     void add(ClientConsumer consumer) {

@@ -62,6 +62,10 @@ final class Prefetch {
         starvedAt = 0;
     }
 
+    boolean hasGroups() {
+        return hasGroups;
+    }
+
     /** Some that come belong to groups. */
     void expectGroups() {
         hasGroups = true;

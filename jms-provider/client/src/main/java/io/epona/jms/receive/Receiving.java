@@ -27,6 +27,7 @@ public final class Receiving implements ConsumerEvents {
     private final ConsumerOpening opening;
     private final Acknowledgements acknowledgements;
     private final SessionRequests requests;
+    private final Refetch refetch;
     private int lazyCount;
 
     public Receiving(
@@ -46,6 +47,7 @@ public final class Receiving implements ConsumerEvents {
         this.opening = opening;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
+        this.refetch = new Refetch(context, consumers, flow, requests);
     }
 
     @Override
@@ -208,6 +210,7 @@ public final class Receiving implements ConsumerEvents {
         if (consumer.failure() != null) {
             throw consumer.failure().toException();
         }
+        refetch.beginIfFenced(consumer);
         Delivery delivery = null;
         if (flow.mayShow(consumer)) {
             delivery = consumer.deliveries().show();
@@ -231,6 +234,9 @@ public final class Receiving implements ConsumerEvents {
      */
     public void lookLast(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
         assert monitor.isHeld();
+        if (refetch.await() && flow.mayShow(consumer)) {
+            consumer.prefetch().ask(consumer.number(), context.writer());
+        }
         if (!hasNotWaited && !consumer.prefetch().isNone()
                 || !flow.mayShow(consumer)
                 || !context.phase().isLinked()
@@ -387,6 +393,7 @@ public final class Receiving implements ConsumerEvents {
     public void endRecovery(boolean isTransacted) {
         assert monitor.isHeld();
         flow.setRecovering(false);
+        consumers.fence().lower();
         for (ClientConsumer consumer : consumers.all()) {
             if (isTransacted) {
                 consumer.deliveries().giveBackAll();
