@@ -11,17 +11,18 @@ import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Gathering;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.Throttle;
+import io.epona.broker.delivery.BacklogIndexer;
 import io.epona.broker.delivery.DeadLetters;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.delivery.DeliveryHistory;
 import io.epona.broker.delivery.DueMessages;
 import io.epona.broker.delivery.Expiry;
-import io.epona.broker.delivery.LastValues;
 import io.epona.broker.delivery.MessageReader;
 import io.epona.broker.delivery.Overflow;
 import io.epona.broker.delivery.Removal;
 import io.epona.broker.delivery.Returns;
 import io.epona.broker.delivery.Traffic;
+import io.epona.broker.destination.Backlogs;
 import io.epona.broker.destination.Policies;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.past.Latecomers;
@@ -109,7 +110,7 @@ public final class BrokerCore {
     private final BrokerAudit audit;
     private final DueMessages dueMessages;
     private final Overflow overflow;
-    private final LastValues lastValues;
+    private final BacklogIndexer backlogIndexer;
     private final Timetable timetable;
     private final Gathering gathering;
     private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
@@ -146,9 +147,9 @@ public final class BrokerCore {
         Returns returns = new Returns(deadLetters, expiry, removal, state.effects(), clock);
         Deliveries deliveries =
                 new Deliveries(log, clock, policies, new Deliveries.Ends(removal, expiry, returns, traffic), reader);
-        this.overflow =
-                new Overflow(state.destinations(), deadLetters, deliveries, state.effects(), journal, loop, clock);
-        this.lastValues = new LastValues(state.destinations().targets(), deliveries, state.effects());
+        Backlogs backlogs = state.destinations().targets().backlogs();
+        this.overflow = new Overflow(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
+        this.backlogIndexer = new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
         this.dueMessages = new DueMessages(deadlines, expiry, loop, clock);
         this.service = serve(
                 settings,
@@ -170,7 +171,7 @@ public final class BrokerCore {
         this.reclaim = new Reclaim(journal, state, recorded, retained);
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
         this.audit = new BrokerAudit(state, journal, recovery.nameless());
-        overflow.begin(policies);
+        backlogs.begin(state.destinations(), backlogIndexer);
     }
 
     /** All that clients and administrators can ask for, each with what it needs. */
@@ -309,6 +310,7 @@ public final class BrokerCore {
         if (!queuesAwaitingHolders.isEmpty()) {
             loop.schedule(service.settings().resumeGraceMs(), this::giveUpHolders);
         }
+        loop.requestCycle();
         latecomers.resume();
         timetable.begin();
         inquiries().begin();
@@ -357,6 +359,8 @@ public final class BrokerCore {
     private void work() {
         activateFormat();
         service.state().publisher().endCycle();
+        // Before expiry and again before each dispatch: a new value replaces the old one even if it leaves at once.
+        backlogIndexer.run();
         dueMessages.release();
         int waitingCount = service.confirmations().count();
         // Senders hear of what is safe before others get it: what is handed out keeps the loop busy, and often their
@@ -371,9 +375,7 @@ public final class BrokerCore {
         }
         long handedOut = service.deliveries().handedOutCount();
         boolean isTold = service.confirmations().takeToldAhead();
-        if (lastValues.run()) {
-            loop.requestCycle();
-        }
+        backlogIndexer.run();
         boolean isBusy = service.deliveries().dispatch()
                 || isTold
                 || service.deliveries().handedOutCount() != handedOut
@@ -390,7 +392,7 @@ public final class BrokerCore {
         if (service.state().destinations().targets().release()) {
             loop.requestCycle();
         }
-        if (service.deliveries().dispatch() | overflow.run()) {
+        if (backlogIndexer.run() | service.deliveries().dispatch() | overflow.run()) {
             loop.requestCycle();
         }
         forgetProducers();

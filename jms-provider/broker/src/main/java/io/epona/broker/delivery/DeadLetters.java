@@ -2,6 +2,7 @@ package io.epona.broker.delivery;
 
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
+import io.epona.broker.destination.DeadLetterRoutes;
 import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.Policies;
 import io.epona.broker.message.EncodedMessage;
@@ -11,7 +12,6 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;
-import io.epona.protocol.Protocol;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +26,8 @@ import org.slf4j.LoggerFactory;
 public final class DeadLetters {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadLetters.class);
 
-    /** Stands for the names of temporary destinations, none of which comes again. */
-    private static final String TEMPORARY = "temporary";
-
     private final Policies policies;
+    private final DeadLetterRoutes routes;
     private final Destinations destinations;
     private final Publisher publisher;
     private final Removal removal;
@@ -49,6 +47,7 @@ public final class DeadLetters {
             Traffic traffic,
             MessageReader reader) {
         this.policies = policies;
+        this.routes = new DeadLetterRoutes(policies);
         this.destinations = destinations;
         this.publisher = publisher;
         this.removal = removal;
@@ -74,10 +73,6 @@ public final class DeadLetters {
         String label() {
             return label;
         }
-
-        private String queueName(DeliveryPolicy policy, String destination) {
-            return this == EXPIRED ? policy.expiryQueueOf(destination) : policy.deadLetterQueueOf(destination);
-        }
     }
 
     /** What came of giving a message up. */
@@ -93,17 +88,28 @@ public final class DeadLetters {
         return policies.policy(queue.fullName());
     }
 
-    /** Whether messages are given up to this queue, which must not give them up again. */
-    boolean isFinal(MessageQueue queue) {
-        return !queue.fullName().isTopic()
-                && policies.isForDeadLetters(queue.fullName().destination());
+    DeadLetterRoutes routes() {
+        return routes;
     }
 
-    /** Gives a message up that was taken out of flight, or waits. */
+    /** Dead-letters a message that has expired or was delivered too often. It was taken out of flight, or waits. */
     Outcome giveUp(MessageQueue queue, EntryChunk chunk, int index, Cause cause, long nowMs) {
+        String target = cause == Cause.EXPIRED
+                ? routes.expiryQueue(queue.fullName())
+                : routes.deadLetterQueue(queue.fullName());
+        return giveUp(queue, chunk, index, target, cause, nowMs);
+    }
+
+    /** Moves a message that exceeds a limit to another queue; false if there is no room for it now. */
+    boolean evict(MessageQueue queue, EntryChunk chunk, int index, String target, long nowMs) {
+        assert !target.isEmpty() : "a limit never discards by dead-lettering";
+        return giveUp(queue, chunk, index, target, Cause.LIMIT, nowMs) == Outcome.MOVED;
+    }
+
+    private Outcome giveUp(MessageQueue queue, EntryChunk chunk, int index, String target, Cause cause, long nowMs) {
         long number = chunk.number(index);
         long logEnd = traffic.history().logEnd();
-        Outcome outcome = findPlace(queue, chunk, index, cause, nowMs);
+        Outcome outcome = target.isEmpty() ? Outcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
         if (outcome != Outcome.TO_BE_KEPT) {
             traffic.history().onLeft(queue, number, cause.label(), logEnd);
             traffic.onGivenUp(queue, cause);
@@ -111,20 +117,15 @@ public final class DeadLetters {
         return outcome;
     }
 
-    private Outcome findPlace(MessageQueue queue, EntryChunk chunk, int index, Cause cause, long nowMs) {
-        String destination = queue.fullName().destination();
-        boolean isTemporary = destination.startsWith(Protocol.TEMPORARY_PREFIX);
-        String name = cause.queueName(policy(queue), isTemporary ? TEMPORARY : destination);
-        if (name.isEmpty() || isFinal(queue)) {
-            return Outcome.TO_BE_DROPPED;
-        } else if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
+    private Outcome tryMove(MessageQueue queue, EntryChunk chunk, int index, String target, Cause cause, long nowMs) {
+        if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
             return Outcome.TO_BE_KEPT;
         }
         try {
-            move(queue, chunk, index, destinations.deadLetterQueue(name), properties(cause, nowMs));
+            move(queue, chunk, index, destinations.deadLetterQueue(target), properties(cause, nowMs));
             return Outcome.MOVED;
         } catch (RefusedException e) {
-            LOGGER.warn("message cannot be given up: queue={} to={} reason={}", queue.name(), name, e.getMessage());
+            LOGGER.warn("message cannot be given up: queue={} to={} reason={}", queue.name(), target, e.getMessage());
             return Outcome.TO_BE_KEPT;
         }
     }
@@ -143,7 +144,6 @@ public final class DeadLetters {
         describe(queue, chunk, index, message, properties);
         StoredMessage copy = rewriter.toQueue(message, target.name(), properties);
         publisher.store(List.of(target), copy, null, !Removal.isRecorded(queue, chunk, index));
-        destinations.onStored(target);
         removed.clear();
         removal.remove(queue, chunk, index, removed);
         removal.record(queue, removed, true);

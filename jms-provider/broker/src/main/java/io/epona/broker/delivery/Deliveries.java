@@ -7,6 +7,7 @@ import io.epona.broker.queue.DispatchResult;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryFilter;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.Prefetch;
 import io.epona.broker.queue.QueueConsumer;
 import io.epona.broker.queue.Turn;
@@ -181,6 +182,9 @@ public final class Deliveries {
             if (policies.isWithholding(queue.fullName())) {
                 queue.setScheduled(false);
                 endTurn(queue);
+                continue;
+            } else if (ObservedQueue.isBlocked(queue)) {
+                scheduled.add(queue);
                 continue;
             }
             expiry.begin(nowMs);

@@ -1,73 +1,71 @@
 package io.epona.broker.delivery;
 
 import io.epona.broker.agent.BrokerLoop;
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.destination.Destinations;
-import io.epona.broker.destination.Intake;
-import io.epona.broker.destination.Policies;
-import io.epona.broker.destination.Requester;
-import io.epona.broker.destination.Targets;
-import io.epona.broker.destination.Topic;
-import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.destination.Backlog;
+import io.epona.broker.destination.BacklogIndex;
+import io.epona.broker.destination.Backlogs;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.OldestMessage;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Takes the oldest messages out of queues that have reached their limits, where these say so. Consumers that wait get messages
- * first; what is in flight, delayed or not durable yet stays. Event loop only.
- */
+/** Evicts the oldest ready messages of backlogs that exceed a {@code dropOldest} or {@code deadLetter} limit. Event loop only. */
 public final class Overflow {
     private static final Logger LOGGER = LoggerFactory.getLogger(Overflow.class);
 
-    /** How many destinations, and how many messages, one duty cycle deals with. */
-    private static final int DESTINATION_LIMIT = 1_000;
+    /** How many backlogs, and how many messages, one duty cycle deals with. */
+    private static final int BACKLOG_LIMIT = 1_000;
 
     private static final int MESSAGE_LIMIT = 1_000;
 
-    /** How often it is looked at whether messages have become too old. */
-    private static final long AGE_CHECK_MS = 500;
+    /** How often ages are checked, and evictions that failed are retried. */
+    private static final long CHECK_INTERVAL_MS = 500;
 
-    private final Destinations destinations;
-    private final Targets targets;
+    /** How long waiting consumers have precedence. Under steady load a queue may always be due for dispatch. */
+    private static final long MAX_DEFERRAL_MS = 500;
+
+    private final Backlogs backlogs;
     private final DeadLetters deadLetters;
     private final Deliveries deliveries;
     private final EffectWriter effects;
     private final Journal journal;
     private final BrokerLoop loop;
     private final EpochClock clock;
-    private final OldestMessage oldest = new OldestMessage();
-    private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList dropped = new LongArrayList();
-    /** Destinations whose messages may become too old. */
-    private final Set<Intake> aging = new LinkedHashSet<>();
+    /** Backlogs to check again even if nothing changes in them. */
+    private final Set<Backlog> toRecheck = new LinkedHashSet<>();
 
     private boolean isTimerSet;
     private int left;
+    /** How many listed backlogs have had no turn since the list was last gone through. */
+    private int unvisitedCount;
+
+    private enum Result {
+        WITHIN_LIMITS,
+        /** To be tried again in the next duty cycle, which whatever it waits for brings about. */
+        DEFERRED,
+        /** There is nowhere to move the oldest message to. */
+        STALLED
+    }
 
     public Overflow(
-            Destinations destinations,
+            Backlogs backlogs,
             DeadLetters deadLetters,
             Deliveries deliveries,
             EffectWriter effects,
             Journal journal,
             BrokerLoop loop,
             EpochClock clock) {
-        this.destinations = destinations;
-        this.targets = destinations.targets();
+        this.backlogs = backlogs;
         this.deadLetters = deadLetters;
         this.deliveries = deliveries;
         this.effects = effects;
@@ -76,101 +74,100 @@ public final class Overflow {
         this.clock = clock;
     }
 
-    /** The broker begins to serve: messages may have become too old before, or limits lower. */
-    public void begin(Policies policies) {
-        try {
-            for (MessageQueue queue : destinations.queues()) {
-                if (policies.limits(queue.name(), false).isForOldest()) {
-                    destinations.target(queue.name(), true, Requester.BROKER);
-                }
-            }
-            for (Topic topic : destinations.topics()) {
-                if (!topic.isPattern() && policies.limits(topic.name(), true).isForOldest()) {
-                    destinations.target(topic.name(), false, Requester.BROKER);
-                }
-            }
-        } catch (RefusedException e) {
-            LOGGER.warn("limits of a destination are not looked at before it is used: reason={}", e.getMessage());
-        }
-    }
-
-    /** The duty cycle ends; whether there is more to do. */
+    /** Runs at the end of a duty cycle; whether another cycle is needed. */
     public boolean run() {
-        int count = Math.min(DESTINATION_LIMIT, targets.toTrimCount());
+        int listedCount = backlogs.toTrim().size();
+        int count = Math.min(BACKLOG_LIMIT, listedCount);
         left = MESSAGE_LIMIT;
         for (int i = 0; i < count; i++) {
-            trim(targets.nextToTrim());
+            check(backlogs.toTrim().remove());
         }
-        if (!aging.isEmpty() && !isTimerSet) {
+        if (!toRecheck.isEmpty() && !isTimerSet) {
             isTimerSet = true;
-            loop.schedule(AGE_CHECK_MS, this::checkAges);
+            loop.schedule(CHECK_INTERVAL_MS, this::recheck);
         }
-        return left <= 0 || targets.toTrimCount() > DESTINATION_LIMIT;
+        // Deferred backlogs are listed again, so a long list alone must not keep the loop spinning.
+        unvisitedCount = Math.max(0, (unvisitedCount == 0 ? listedCount : unvisitedCount) - count);
+        return left <= 0 || unvisitedCount > 0 || !backlogs.toCatchUp().isEmpty();
     }
 
-    private void checkAges() {
+    private void recheck() {
         isTimerSet = false;
-        aging.forEach(Intake::onAdded);
-        aging.clear();
+        toRecheck.forEach(backlogs::awaitTrim);
+        toRecheck.clear();
+        loop.requestCycle();
     }
 
-    private void trim(Intake intake) {
-        boolean isDone = true;
-        boolean isEmpty = true;
-        for (MessageQueue queue : intake.queues()) {
-            isDone &= trim(queue, intake.limits());
-            isEmpty &= queue.messageCount() == 0;
+    private void check(Backlog backlog) {
+        BacklogIndex owner = backlog.owner();
+        if (!owner.isCurrent()) {
+            return;
         }
-        if (!isDone && !intake.isOver()) {
-            intake.onAdded();
-        } else if (!isEmpty && !intake.isOver() && intake.limits().maxAgeMs() > 0) {
-            aging.add(intake);
-        }
-    }
-
-    /** Whether the queue keeps its limits, as far as it can. */
-    private boolean trim(MessageQueue queue, DestinationLimits limits) {
         dropped.clear();
-        boolean isDone = false;
-        while (!isDone && left > 0 && !queue.isScheduled()) {
-            isDone = !oldest.find(queue, journal.durablePosition())
-                    || !isTooMuch(queue, limits) && !isTooOld(oldest.chunk(), oldest.index(), limits)
-                    || !remove(queue, oldest.chunk(), oldest.index(), limits);
-        }
+        // After a restart, messages that look ready may still be with consumers that have not resumed yet.
+        boolean isKnown = !owner.isPending() && owner.queue().awaitedHolders().isEmpty();
+        Result result = isKnown ? trim(backlog, clock.time()) : Result.DEFERRED;
         if (!dropped.isEmpty()) {
-            effects.need(Durability.OS).run(() -> deliveries.removal().record(queue, dropped, true));
+            effects.need(Durability.OS).run(() -> deliveries.removal().record(owner.queue(), dropped, true));
         }
-        return isDone && !isTooMuch(queue, limits);
+        backlog.compact();
+        backlog.endTrim();
+        DestinationLimits limits = backlog.limits();
+        if (result != Result.WITHIN_LIMITS
+                || limits.isForOldest() && limits.maxAgeMs() > 0 && backlog.readyCount() > 0) {
+            toRecheck.add(backlog);
+        }
+        if (result == Result.DEFERRED) {
+            backlogs.awaitTrim(backlog);
+            return;
+        }
+        backlog.endDeferral();
+        if (backlog.setStalled(result == Result.STALLED)) {
+            LOGGER.warn(
+                    "limit is exceeded, but messages cannot be dead-lettered and stay: destination={} queue={} ready={}"
+                            + " remedy=\"check deadLetterQueue and disk space\"",
+                    backlog.destination().uri(),
+                    owner.queue().name(),
+                    backlog.readyCount());
+        }
     }
 
-    private static boolean isTooMuch(MessageQueue queue, DestinationLimits limits) {
-        return limits.maxMessages() > 0 && queue.messageCount() > limits.maxMessages()
-                || limits.maxBytes() > 0 && queue.byteCount() > limits.maxBytes();
+    private Result trim(Backlog backlog, long nowMs) {
+        BacklogIndex owner = backlog.owner();
+        String target = null;
+        while (backlog.findOldest() && (backlog.isOverfull() || backlog.isOldestTooOld(nowMs))) {
+            EntryChunk chunk = owner.entries().chunk();
+            int index = owner.entries().index();
+            if (left <= 0 || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
+                return Result.DEFERRED;
+            } else if (owner.correctArrival(chunk, index)) {
+                left--;
+                continue;
+            } else if (!backlog.limits().isForOldest()) {
+                // Producers are held back instead, by the age that has just been verified.
+                break;
+            } else if (backlog.limits().atLimit() == AtLimit.DROP_OLDEST) {
+                drop(owner.queue(), chunk, index);
+            } else {
+                target = target == null ? deadLetters.routes().overflowQueue(backlog.destination()) : target;
+                if (target.isEmpty() || !deadLetters.evict(owner.queue(), chunk, index, target, nowMs)) {
+                    return Result.STALLED;
+                }
+            }
+            left--;
+        }
+        return Result.WITHIN_LIMITS;
     }
 
-    /** Numbers of messages keep up with the time of day in microseconds. One that was delayed is as old as its delivery time. */
-    private boolean isTooOld(EntryChunk chunk, int index, DestinationLimits limits) {
-        long sinceMs = clock.time() - limits.maxAgeMs();
-        if (limits.maxAgeMs() == 0 || TimeUnit.MICROSECONDS.toMillis(chunk.number(index)) > sinceMs) {
-            return false;
-        }
-        StoredMessage message = deliveries.stored(chunk, index);
-        return encoded.wrap(message.buffer(), message.offset(), message.length()) && encoded.dueMs() <= sinceMs;
+    /** Whether a consumer may be about to get the message at this position. */
+    private boolean isForConsumers(Backlog backlog, long position, long nowMs) {
+        return backlog.owner().queue().isScheduled()
+                && (position >= journal.durablePosition() || backlog.defer(nowMs) < MAX_DEFERRAL_MS);
     }
 
-    /** Whether there was a place for it. */
-    private boolean remove(MessageQueue queue, EntryChunk chunk, int index, DestinationLimits limits) {
-        left--;
-        DeadLetters.Outcome outcome = DeadLetters.Outcome.TO_BE_DROPPED;
-        if (limits.atLimit() == AtLimit.DEAD_LETTER) {
-            outcome = deadLetters.giveUp(queue, chunk, index, DeadLetters.Cause.LIMIT, clock.time());
-        } else {
-            deliveries.traffic().history().onLeft(queue, chunk.number(index), DeadLetters.Cause.LIMIT.label());
-            deliveries.traffic().onGivenUp(queue, DeadLetters.Cause.LIMIT);
-        }
-        if (outcome == DeadLetters.Outcome.TO_BE_DROPPED) {
-            deliveries.remove(queue, chunk, index, dropped);
-        }
-        return outcome != DeadLetters.Outcome.TO_BE_KEPT;
+    private void drop(MessageQueue queue, EntryChunk chunk, int index) {
+        deliveries.traffic().history().onLeft(queue, chunk.number(index), DeadLetters.Cause.LIMIT.label());
+        deliveries.traffic().onGivenUp(queue, DeadLetters.Cause.LIMIT);
+        deliveries.remove(queue, chunk, index, dropped);
     }
 }

@@ -1,8 +1,10 @@
 package io.epona.broker.delivery;
 
 import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.EntryTraits;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.LogReferences;
 import io.epona.broker.store.MessageMemory;
 import org.agrona.collections.LongArrayList;
@@ -33,6 +35,23 @@ public final class Removal {
         letGo(chunk, index);
         queue.remove(chunk, index);
         removedCount++;
+    }
+
+    /**
+     * Turns an entry into a non-persistent one, so that a restart does not bring it back, and adds its number to {@code numbers}.
+     *
+     * @return false if it would not come back anyway, or memory is full
+     */
+    boolean moveToMemory(
+            MessageQueue queue, EntryChunk chunk, int index, StoredMessage message, LongArrayList numbers) {
+        if (!isRecorded(queue, chunk, index) || EntryTraits.isSpilled(chunk.traits(index)) || memory.isFull()) {
+            return false;
+        }
+        long slot = memory.store(message.buffer(), message.offset(), message.length());
+        references.release(chunk, index);
+        chunk.relocate(index, ~slot, 1);
+        numbers.addLong(chunk.number(index));
+        return true;
     }
 
     /** How many messages have left their queues since the broker's start. */

@@ -75,7 +75,7 @@ public final class Returns implements EntryVisitor {
         queue = newQueue;
         reason = newReason;
         policy = deadLetters.policy(queue);
-        mayGiveUp = policy.maxDeliveries() > 0 && !deadLetters.isFinal(queue);
+        mayGiveUp = deadLetters.routes().limitsDeliveries(queue.fullName());
         isFirst = true;
         nowMs = clock.time();
         returned.clear();

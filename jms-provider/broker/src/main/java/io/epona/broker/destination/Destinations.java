@@ -65,7 +65,9 @@ public final class Destinations implements Recorded {
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
-        return new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines);
+        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines);
+        targets.backlogs().index(queue);
+        return queue;
     }
 
     public Targets targets() {
@@ -116,11 +118,6 @@ public final class Destinations implements Recorded {
     /** The queue for dead letters, which is created if it is missing, even where other queues are not. */
     public MessageQueue deadLetterQueue(String name) throws RefusedException {
         return createQueue(name);
-    }
-
-    /** The broker itself has put a message into a queue, which may have limits. */
-    public void onStored(MessageQueue queue) {
-        targets.of(queue).onPublished(0);
     }
 
     /** The queue of this name, which is created if there is none, whatever the settings say. */

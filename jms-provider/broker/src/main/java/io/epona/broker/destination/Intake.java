@@ -1,14 +1,12 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueFigures;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationProperties;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -26,7 +24,9 @@ public final class Intake {
     private final DestinationLimits limits;
     private final DestinationProperties properties;
     private final Queue<Runnable> waiting = new ArrayDeque<>(1);
-    private boolean isAwaitingTrim;
+    /** Sends and commits that wait only until it is known whether they have to be refused. */
+    private final Queue<Runnable> undecided = new ArrayDeque<>(1);
+
     private boolean isOver;
 
     Intake(Targets targets, Target target, DestinationLimits limits, DestinationProperties properties) {
@@ -57,11 +57,6 @@ public final class Intake {
         return limits;
     }
 
-    /** The queue, or the subscriptions of the topic, each of which has the limits for itself; none once it is over. */
-    public List<MessageQueue> queues() {
-        return isOver ? List.of() : target.queues();
-    }
-
     /** Whether it takes messages now. */
     public boolean isOpen() {
         return isOver || !isPaused() && fullQueue() == null;
@@ -73,10 +68,15 @@ public final class Intake {
 
     /** Whether a sender that finds it closed is refused at once, and need not wait. */
     public boolean isRefusing() {
-        return !isPaused() && limits.atLimit() == AtLimit.REFUSE;
+        if (isPaused() || limits.atLimit() != AtLimit.REFUSE) {
+            return false;
+        }
+        MessageQueue full = fullQueue();
+        BacklogIndex index = full == null ? null : BacklogIndex.of(full);
+        return index == null || index.isExact();
     }
 
-    /** The first queue that keeps messages out because it has reached a limit, null if there is none. */
+    /** The first queue that has reached a limit or, while its index catches up, may have; null if there is none. */
     public MessageQueue fullQueue() {
         List<MessageQueue> queues = target.queues();
         for (int i = 0; i < queues.size() && limits.isAny() && !limits.isForOldest(); i++) {
@@ -89,19 +89,32 @@ public final class Intake {
 
     /** Which limit a queue has reached, or is nearer to than this; null for none. */
     private String limitOf(MessageQueue queue, long nearMessages, long nearBytes) {
-        if (limits.maxMessages() > 0 && queue.messageCount() + nearMessages >= limits.maxMessages()) {
+        if (limits.maxMessages() > 0 && messageCount(queue) + nearMessages >= limits.maxMessages()) {
             return "maxMessages=" + limits.maxMessages();
-        } else if (limits.maxBytes() > 0 && queue.byteCount() + nearBytes >= limits.maxBytes()) {
+        } else if (limits.maxBytes() > 0 && byteCount(queue) + nearBytes >= limits.maxBytes()) {
             return "maxBytes=" + limits.maxBytes();
-        } else if (limits.maxAgeMs() > 0 && isOlder(QueueFigures.of(queue).oldestNumber())) {
+        } else if (limits.maxAgeMs() > 0 && isTooOld(queue)) {
             return "maxAgeMs=" + limits.maxAgeMs();
         }
         return null;
     }
 
-    /** Numbers of messages keep up with the time of day in microseconds; 0 is no message. */
-    private boolean isOlder(long number) {
-        return number != 0 && targets.nowMs() - TimeUnit.MICROSECONDS.toMillis(number) >= limits.maxAgeMs();
+    /** A queue without an index has messages of this destination only. */
+    private long messageCount(MessageQueue queue) {
+        BacklogIndex index = BacklogIndex.of(queue);
+        return index == null ? queue.messageCount() : index.messageCount(target.nameText());
+    }
+
+    private long byteCount(MessageQueue queue) {
+        BacklogIndex index = BacklogIndex.of(queue);
+        return index == null ? queue.byteCount() : index.byteCount(target.nameText());
+    }
+
+    private boolean isTooOld(MessageQueue queue) {
+        BacklogIndex index = BacklogIndex.of(queue);
+        Backlog backlog = index == null ? null : index.backlog(target.nameText());
+        return index != null && index.isRebuilding()
+                || backlog != null && backlog.findOldest() && backlog.isOldestTooOld(targets.nowMs());
     }
 
     /** Whether senders should wait for the outcome of each message, since the next one may be kept out. */
@@ -127,7 +140,7 @@ public final class Intake {
         MessageQueue full = fullQueue();
         String reached = full == null
                 ? ""
-                : " " + limitOf(full, 0, 0) + " messages=" + full.messageCount() + " bytes=" + full.byteCount();
+                : " " + limitOf(full, 0, 0) + " messages=" + messageCount(full) + " bytes=" + byteCount(full);
         return "destination is full: destination=" + target.uri() + reached;
     }
 
@@ -137,45 +150,40 @@ public final class Intake {
         targets.onAwaited(this);
     }
 
+    /** As {@link #await}, for an attempt that is also repeated once it is certain to be refused. */
+    public void awaitDecision(Runnable attempt) {
+        (limits.atLimit() == AtLimit.REFUSE && !isPaused() ? undecided : waiting).add(attempt);
+        targets.onAwaited(this);
+    }
+
     public void forget(Runnable attempt) {
         waiting.remove(attempt);
+        undecided.remove(attempt);
     }
 
     int waitingCount() {
-        return waiting.size();
+        return waiting.size() + undecided.size();
     }
 
     /** Lets those who wait try again, in their order, as long as it is open; whether there were any. */
     boolean release() {
-        int count = waiting.size();
+        boolean isAny = false;
+        while (!undecided.isEmpty() && (isOpen() || isRefusing())) {
+            undecided.remove().run();
+            isAny = true;
+        }
         while (!waiting.isEmpty() && isOpen()) {
             waiting.remove().run();
+            isAny = true;
         }
-        return waiting.size() != count;
-    }
-
-    /** Messages have come: the oldest may have to go. */
-    public void onAdded() {
-        if (limits.isForOldest() && !isAwaitingTrim) {
-            isAwaitingTrim = true;
-            targets.awaitTrim(this);
-        }
-    }
-
-    /** It is being looked at whether the oldest have to go. */
-    void beginTrim() {
-        isAwaitingTrim = false;
+        return isAny;
     }
 
     /** Another one has taken its place, or the destination is gone. */
     void end() {
         isOver = true;
-        if (!waiting.isEmpty()) {
+        if (waitingCount() > 0) {
             targets.onAwaited(this);
         }
-    }
-
-    public boolean isOver() {
-        return isOver;
     }
 }

@@ -5,6 +5,7 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The policies of destinations: those of the settings by name, and over them what a destination was given for itself. */
@@ -33,6 +35,8 @@ public final class Policies {
     /** How many destinations give nothing away for the time being. */
     private int withholdingCount;
 
+    private Consumer<QueueName> onChange = name -> {};
+
     private record Own(DestinationProperties properties, DeliveryPolicy policy) {}
 
     public Policies(DestinationSettings settings) {
@@ -40,6 +44,15 @@ public final class Policies {
         traceCount = (int) settings.rules().stream()
                 .filter(rule -> rule.tracking().trace() != Tracking.DEFAULT.trace())
                 .count();
+    }
+
+    DestinationSettings settings() {
+        return settings;
+    }
+
+    /** From now on tells a listener of each destination whose properties were set, or dropped with it. */
+    void onChange(Consumer<QueueName> listener) {
+        onChange = listener;
     }
 
     private static QueueName key(String name, boolean isTopic) {
@@ -55,6 +68,22 @@ public final class Policies {
     /** How much a destination keeps. */
     public DestinationLimits limits(String name, boolean isTopic) {
         return properties(name, isTopic).over(settings.limits(name));
+    }
+
+    /** The topics that match a pattern and have properties. */
+    Stream<String> topicsWithProperties(NamePattern pattern) {
+        return owns.keySet().stream()
+                .filter(QueueName::isTopic)
+                .map(QueueName::destination)
+                .filter(name -> !NamePattern.isPattern(name) && pattern.matches(name));
+    }
+
+    /** Whether a topic that matches a pattern may have limits, be it one that does not exist yet. */
+    boolean mayHaveLimits(NamePattern pattern) {
+        return topicsWithProperties(pattern).anyMatch(name -> limits(name, true).isAny())
+                || settings.rules().stream()
+                        .anyMatch(
+                                rule -> rule.limits().isAny() && rule.pattern().overlaps(pattern.text()));
     }
 
     /** How long the log keeps messages of a destination that nobody needs any more. */
@@ -134,6 +163,7 @@ public final class Policies {
             owns.put(key(name, isTopic), new Own(properties, properties.over(settings.policy(name))));
         }
         finalQueues = null;
+        onChange.accept(key(name, isTopic));
     }
 
     /** The policy of a queue; that of a subscription is its topic's. */

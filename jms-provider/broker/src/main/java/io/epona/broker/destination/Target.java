@@ -30,8 +30,6 @@ public final class Target {
     private boolean isRetained;
     /** Null unless it has limits, or its senders are paused. */
     private Intake intake;
-    /** Null unless newer messages take the place of older ones. */
-    private Runnable onKeyed;
 
     private Target(
             int number,
@@ -62,20 +60,6 @@ public final class Target {
     public void onPublished(long count) {
         if (topic != null) {
             topic.onPublished(count);
-        }
-        if (intake != null) {
-            intake.onAdded();
-        }
-        if (onKeyed != null) {
-            onKeyed.run();
-        }
-    }
-
-    /** Has somebody told when messages have come; null for nobody. */
-    void tell(Runnable newOnKeyed) {
-        onKeyed = newOnKeyed;
-        if (newOnKeyed != null) {
-            newOnKeyed.run();
         }
     }
 

@@ -5,11 +5,7 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -23,14 +19,19 @@ public final class Targets {
     private final TargetTable queues = new TargetTable();
     private final TargetTable topics = new TargetTable();
     private final Set<Intake> awaited = new LinkedHashSet<>();
-    /** Those whose oldest messages may have to go. */
-    private final Queue<Intake> toTrim = new ArrayDeque<>();
-    /** Those in which newer messages take the place of older ones, if some have come, with the property that says of which. */
-    private final Map<Target, String> keyed = new LinkedHashMap<>();
+    private final Backlogs backlogs;
+    private final DeadLetterRoutes routes;
 
     public Targets(Policies policies, EpochClock clock) {
         this.policies = policies;
         this.clock = clock;
+        this.backlogs = new Backlogs(policies);
+        this.routes = new DeadLetterRoutes(policies);
+    }
+
+    /** What the queues hold of each destination that has limits or a last-value key. */
+    public Backlogs backlogs() {
+        return backlogs;
     }
 
     long nowMs() {
@@ -76,7 +77,7 @@ public final class Targets {
     /** The queue for messages of a destination that are given up, empty for none. */
     public String deadLetterQueueOf(String name, boolean isQueue) {
         QueueName full = isQueue ? QueueName.ofQueue(name) : QueueName.ofTopic(name);
-        return policies.policy(full).deadLetterQueueOf(name);
+        return routes.deadLetterQueue(full);
     }
 
     /** Whether the log keeps messages of a topic that nobody needs any more. */
@@ -105,17 +106,11 @@ public final class Targets {
         DestinationLimits limits = policies.limits(target.nameText(), !target.isQueue());
         DestinationProperties properties = policies.properties(target.nameText(), !target.isQueue());
         target.retain(policies.retention(target.nameText(), !target.isQueue()).isAny());
-        String key = properties.lastValueKey();
-        target.tell(key.isEmpty() ? null : () -> keyed.put(target, key));
         Intake former = target.intake();
         boolean isFree = !limits.isAny() && !properties.isPausedForSenders();
         target.takeBy(isFree ? null : new Intake(this, target, limits, properties));
         if (former != null) {
             former.end();
-        }
-        if (!isFree) {
-            // The limits may be lower than they were.
-            target.intake().onAdded();
         }
     }
 
@@ -152,36 +147,5 @@ public final class Targets {
     /** How many senders wait. */
     public int waitingCount() {
         return awaited.stream().mapToInt(Intake::waitingCount).sum();
-    }
-
-    void awaitTrim(Intake intake) {
-        toTrim.add(intake);
-    }
-
-    /** Destinations to which messages have come that may take the place of others, each with a property; once each. */
-    public Map<Target, String> takeKeyed() {
-        if (keyed.isEmpty()) {
-            return Map.of();
-        }
-        Map<Target, String> taken = new LinkedHashMap<>(keyed);
-        keyed.clear();
-        return taken;
-    }
-
-    /** Not all could be dealt with. */
-    public void keepKeyed(Target target, String key) {
-        keyed.put(target, key);
-    }
-
-    /** How many destinations may have to lose their oldest messages. */
-    public int toTrimCount() {
-        return toTrim.size();
-    }
-
-    /** The next one of these; there must be one. */
-    public Intake nextToTrim() {
-        Intake next = toTrim.remove();
-        next.beginTrim();
-        return next;
     }
 }

@@ -36,6 +36,10 @@ final class Lane {
     private EntryWatch groups;
     /** What the cursor has passed over; null if there was never anything. */
     private PassedOver passed;
+    /** Is told of changes to the entries up to {@link #observedNumber}; null while that is 0. */
+    private EntryObserver observer;
+
+    private long observedNumber;
 
     /**
      * An empty lane.
@@ -65,6 +69,15 @@ final class Lane {
     /** From now on messages may belong to groups. */
     void setGroups(EntryWatch newGroups) {
         groups = newGroups;
+    }
+
+    void observe(EntryObserver newObserver, long lastNumber) {
+        observer = newObserver;
+        observedNumber = lastNumber;
+    }
+
+    long observedNumber() {
+        return observedNumber;
     }
 
     /** A branch of a distributed transaction has consumed a message that is in flight. */
@@ -192,24 +205,6 @@ final class Lane {
         return isAtReady && !isHidden;
     }
 
-    /** As {@link #findReady}, but finds the oldest one, also if its group is not free. */
-    boolean findOldest(Turn turn) {
-        int left = OLDEST_LIMIT;
-        for (int at = 0; at < chunks.size() && left > 0; at++) {
-            EntryChunk chunk = chunks.get(at);
-            for (int i = 0; i < chunk.size(); i++) {
-                if (chunk.state(i) == EntryState.READY) {
-                    foundChunk = chunk;
-                    foundIndex = i;
-                    isHidden = turn.hides(chunk, i);
-                    return !isHidden;
-                }
-            }
-            left -= chunk.size();
-        }
-        return left <= 0 && findReady(turn);
-    }
-
     /** Whether the last search found nothing only because the next message is not durable yet. */
     boolean isHidden() {
         return isHidden;
@@ -302,9 +297,15 @@ final class Lane {
         if (groups != null) {
             groups.leave(chunk, index);
         }
+        if (observer != null && chunk.number(index) <= observedNumber) {
+            observer.beforeChange(chunk, index);
+        }
     }
 
     private void endChange(EntryChunk chunk, int index) {
+        if (observer != null && chunk.number(index) <= observedNumber) {
+            observer.afterChange(chunk, index);
+        }
         if (groups != null) {
             groups.enter(chunk, index);
         }

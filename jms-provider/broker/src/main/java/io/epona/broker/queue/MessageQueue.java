@@ -34,6 +34,7 @@ public final class MessageQueue {
     long delayedCount;
     long addedCount;
     long recoveredCount;
+    EntryObserver observer;
 
     /** An empty JMS queue, whose messages become due only if its owner looks. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
@@ -166,6 +167,9 @@ public final class MessageQueue {
         if ((expirationMs | dueMs) != 0) {
             delayedCount += dueMs == 0 ? 0 : 1;
             lane.requireDeadline(chunk, chunk.size() - 1);
+        }
+        if (observer != null) {
+            observer.onAdded(length);
         }
         if (!line.isEmpty()) {
             newsPosition = position;

@@ -84,7 +84,7 @@ final class HeldWork {
 
     private void await(Intake obstacle) {
         closed = obstacle;
-        closed.await(attempt);
+        closed.awaitDecision(attempt);
         if (patienceMs > 0) {
             timer = loop.schedule(Math.max(0, patienceMs - waitedMs()), this::giveUp);
         }

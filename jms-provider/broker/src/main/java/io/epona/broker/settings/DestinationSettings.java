@@ -87,6 +87,24 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         return source != null && (source.isEmpty() || policy(source).equals(policy));
     }
 
+    /** Whether a wildcard rule applies to a queue whose name fits that same rule's dead-letter or expiry queue. */
+    public boolean isOwnDeadLetterQueue(String queue) {
+        Rule rule = rule(queue);
+        return rule != null
+                && NamePattern.isPattern(rule.pattern().text())
+                && (DeliveryPolicy.sourceOf(rule.policy().deadLetterQueue(), queue) != null
+                        || DeliveryPolicy.sourceOf(rule.policy().expiryQueue(), queue) != null);
+    }
+
+    /** Whether the rule for a queue has its exact name, or its own {@code maxDeliveries} or {@code deadLetterQueue}. */
+    public boolean setsDeliveryLimit(String queue) {
+        Rule rule = rule(queue);
+        return rule != null
+                && (!NamePattern.isPattern(rule.pattern().text())
+                        || rule.policy().maxDeliveries() != DeliveryPolicy.DEFAULT.maxDeliveries()
+                        || !rule.policy().deadLetterQueue().equals(DeliveryPolicy.DEFAULT.deadLetterQueue()));
+    }
+
     /** The policy for a destination. */
     public DeliveryPolicy policy(String destination) {
         Rule rule = rule(destination);

@@ -110,7 +110,7 @@ class LastValueTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveWhatIsInFlight() throws Exception {
+    void shouldLeaveWhatIsInFlightButNotRequeueIt() throws Exception {
         admin.setTopicProperties("prices", true, Map.of("lastValueKey", "symbol"));
         Destination prices = session.createTopic("prices");
         try (Connection other = connect()) {
@@ -122,7 +122,7 @@ class LastValueTest extends JmsTest {
             send(prices, "a2");
             assertEquals("a2", consumer.receive(TIMEOUT_MS).getBody(String.class));
             reader.rollback();
-            assertEquals("a1", consumer.receive(TIMEOUT_MS).getBody(String.class));
+            assertEquals(List.of("a2"), drain(consumer));
             reader.commit();
             sender.commit();
         }

@@ -1,0 +1,363 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.Part;
+import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.EntryObserver;
+import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueName;
+import java.util.HashMap;
+import java.util.Map;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongArrayQueue;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Sorts the messages of one queue into {@link Backlog}s, and finds those that newer values replace. It observes the queue itself,
+ * so it does not matter how a message got there or left. Nothing of it is stored: it is rebuilt from the queue after a restart or
+ * a change of settings.
+ *
+ * <p>Callbacks of the queue only count and take notes. Reading messages is left to {@link #catchUp}, which runs at the end of the
+ * duty cycle, when nobody else uses the journal. Event loop only.
+ */
+public final class BacklogIndex implements EntryObserver {
+    /** So many empty backlogs of a wildcard subscription are tolerated in any case. */
+    private static final int SPARE_BACKLOGS = 64;
+
+    private static final long NONE = 0;
+
+    private final Backlogs registry;
+    private final MessageQueue queue;
+    private final ObservedQueue entries;
+    private final boolean isKeyed;
+    /** The only backlog; null in a wildcard subscription. */
+    private final Backlog whole;
+    /** Of a wildcard subscription, by topic. Those of topics without rules stay empty. */
+    private final Map<String, Backlog> byTopic = new HashMap<>();
+    /** Of a wildcard subscription, by message number, for the messages of topics with rules. */
+    private final Long2ObjectHashMap<Backlog> byNumber = new Long2ObjectHashMap<>();
+    /** Of messages that were delayed. Another message's arrival time is its number, which follows the clock in microseconds. */
+    private final Long2LongHashMap arrivalsUs;
+    /** Messages that were replaced while in flight. */
+    private final LongHashSet superseded;
+    /** Messages that were replaced, and have yet to be removed. */
+    private final LongArrayQueue replaced;
+    /** Delayed messages that have become ready: pairs of number and due time. */
+    private final LongArrayQueue due;
+
+    private final EntryVisitor scanner = this::scan;
+    /** Upper bounds of what has not been scanned. */
+    private long unscannedCount;
+
+    private long unscannedBytes;
+    private long addedCount;
+    private boolean isPending;
+    private boolean isRebuilding;
+    /** Whether entries may have been in the queue for longer than a duty cycle without being scanned. */
+    private boolean isBehind;
+    /** Messages up to this number may have become due unobserved, and were not read. */
+    private long lastUnreadNumber;
+
+    private boolean wasCandidate;
+    private long formerDueMs;
+
+    /** What the index needs from the rest of the broker. */
+    public interface Source {
+        /** A message of a queue; valid until the journal is used again. */
+        EncodedMessage read(EntryChunk chunk, int index);
+
+        /** The arrival time of a message that has just become ready, having waited for this time. */
+        long arrivalOnRelease(long dueMs);
+
+        /** The arrival time of a message that is due, by its headers; 0 if its number tells it. */
+        long arrivalByHeaders(EncodedMessage message);
+    }
+
+    /**
+     * Becomes the observer of a queue.
+     *
+     * @param rules null for a wildcard subscription, whose topics have their own
+     * @param isKeyed whether any of its messages may be replaced
+     */
+    BacklogIndex(Backlogs registry, MessageQueue queue, BacklogRules rules, boolean isKeyed) {
+        // What cannot be read from the queue carries over.
+        BacklogIndex former = of(queue);
+        this.arrivalsUs = former == null ? new Long2LongHashMap(NONE) : former.arrivalsUs;
+        this.superseded = former == null ? new LongHashSet() : former.superseded;
+        this.replaced = former == null ? new LongArrayQueue() : former.replaced;
+        this.due = former == null ? new LongArrayQueue() : former.due;
+        this.registry = registry;
+        this.queue = queue;
+        this.isKeyed = isKeyed;
+        QueueName name = queue.fullName();
+        this.whole = rules == null
+                ? null
+                : new Backlog(this, new QueueName(name.destination(), name.isTopic(), "", ""), rules);
+        this.entries = new ObservedQueue(queue, this);
+        unscannedCount = queue.messageCount();
+        unscannedBytes = queue.byteCount();
+        if (unscannedCount > 0) {
+            isRebuilding = true;
+            isBehind = true;
+            markPending();
+        }
+    }
+
+    /** The index of a queue, null if it has none. */
+    static BacklogIndex of(MessageQueue queue) {
+        return (BacklogIndex) ObservedQueue.observerOf(queue);
+    }
+
+    public MessageQueue queue() {
+        return queue;
+    }
+
+    public ObservedQueue entries() {
+        return entries;
+    }
+
+    /** False once the queue is deleted, or has another index. */
+    public boolean isCurrent() {
+        return of(queue) == this && !queue.isDiscarded();
+    }
+
+    /** Whether there is work for {@link #catchUp}, or a replaced message to remove. */
+    public boolean isPending() {
+        return isPending;
+    }
+
+    /** Whether it has yet to scan messages that the queue had before it was made. */
+    boolean isRebuilding() {
+        return isRebuilding;
+    }
+
+    /** Whether {@link #messageCount} and {@link #byteCount} are exact, and not just upper bounds. */
+    boolean isExact() {
+        return !isRebuilding && !(isPending && (isKeyed || whole == null));
+    }
+
+    /** Whether it knows of replaced messages that are still in the queue. */
+    boolean hasReplaced() {
+        return !superseded.isEmpty() || !replaced.isEmpty();
+    }
+
+    @Override
+    public boolean blocksDispatch() {
+        return isPending && (isKeyed || hasReplaced());
+    }
+
+    /** The backlog of a destination; null if a wildcard subscription has none for it. */
+    Backlog backlog(String destination) {
+        return whole == null ? byTopic.get(destination) : whole;
+    }
+
+    /** How many messages of a destination the queue has at most. */
+    long messageCount(String destination) {
+        Backlog backlog = backlog(destination);
+        return whole != null ? queue.messageCount() : unscannedCount + (backlog == null ? 0 : backlog.messageCount());
+    }
+
+    /** How many bytes these have at most. */
+    long byteCount(String destination) {
+        Backlog backlog = backlog(destination);
+        return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
+    }
+
+    long arrivalUs(long number) {
+        return Math.max(number, arrivalsUs.get(number));
+    }
+
+    private Backlog backlogOf(long number) {
+        return whole == null ? byNumber.get(number) : whole;
+    }
+
+    private void markPending() {
+        if (!isPending) {
+            isPending = true;
+            registry.awaitCatchUp(this);
+        }
+    }
+
+    @Override
+    public void onAdded(int length) {
+        unscannedCount++;
+        unscannedBytes += length;
+        addedCount++;
+        markPending();
+    }
+
+    @Override
+    public void beforeChange(EntryChunk chunk, int index) {
+        formerDueMs = isNotYetDue(chunk, index) ? chunk.dueMs(index) : 0;
+        Backlog backlog = backlogOf(chunk.number(index));
+        if (backlog != null) {
+            wasCandidate = backlog.isCandidate(chunk, index);
+            backlog.count(chunk, index, -1);
+        }
+    }
+
+    @Override
+    public void afterChange(EntryChunk chunk, int index) {
+        long number = chunk.number(index);
+        Backlog backlog = backlogOf(number);
+        if (chunk.isGone(index)) {
+            byNumber.remove(number);
+            arrivalsUs.remove(number);
+            superseded.remove(number);
+        } else {
+            noteIfReturned(chunk, index);
+        }
+        if (backlog == null) {
+            return;
+        }
+        registry.awaitTrim(backlog);
+        if (chunk.isGone(index)) {
+            return;
+        }
+        backlog.count(chunk, index, 1);
+        if (formerDueMs != 0) {
+            due.addLong(number);
+            due.addLong(formerDueMs);
+            markPending();
+        } else if (!wasCandidate) {
+            backlog.offer(chunk, index);
+        }
+    }
+
+    /** Whether a message waits for its first delivery, as opposed to a redelivery. */
+    private static boolean isNotYetDue(EntryChunk chunk, int index) {
+        return chunk.dueMs(index) != 0 && chunk.deliveryCount(index) == 0;
+    }
+
+    private void noteIfReturned(EntryChunk chunk, int index) {
+        if (!chunk.isInFlight(index) && superseded.contains(chunk.number(index))) {
+            replaced.addLong(chunk.number(index));
+            markPending();
+        }
+    }
+
+    /** How many messages were added since the last call. */
+    public long takeAddedCount() {
+        long count = addedCount;
+        addedCount = 0;
+        return count;
+    }
+
+    /**
+     * Takes in new messages and those that have become due, and has the replaced ones removed.
+     *
+     * @param limit how many entries to scan
+     * @param onReplaced must remove the message unless it is in flight; then it is called again if the message comes back
+     * @return how many entries it has scanned
+     */
+    public int catchUp(int limit, EntryVisitor onReplaced) {
+        while (!due.isEmpty()) {
+            release(due.removeLong(), due.removeLong());
+        }
+        int count = entries.scan(limit, scanner);
+        while (!replaced.isEmpty()) {
+            long number = replaced.removeLong();
+            if (entries.find(number)) {
+                if (entries.chunk().isInFlight(entries.index())) {
+                    superseded.add(number);
+                }
+                onReplaced.onEntry(entries.chunk(), entries.index());
+            }
+        }
+        isBehind = count == limit;
+        if (isBehind) {
+            registry.awaitCatchUp(this);
+        } else {
+            unscannedCount = 0;
+            unscannedBytes = 0;
+            isPending = false;
+            isRebuilding = false;
+        }
+        return count;
+    }
+
+    private void release(long number, long dueMs) {
+        if (!entries.find(number)) {
+            return;
+        }
+        EntryChunk chunk = entries.chunk();
+        int index = entries.index();
+        // A rescheduled message is released and delayed again, so it cannot have arrived before that.
+        arrivalsUs.put(number, Math.max(arrivalUs(number), registry.source().arrivalOnRelease(dueMs)));
+        Backlog backlog = backlogOf(number);
+        if (backlog != null && !isNotYetDue(chunk, index)) {
+            admit(backlog, chunk, index, isKeyed ? registry.source().read(chunk, index) : null);
+        }
+    }
+
+    private void scan(EntryChunk chunk, int index) {
+        noteIfReturned(chunk, index);
+        EncodedMessage message = isKeyed || whole == null ? registry.source().read(chunk, index) : null;
+        Backlog backlog = whole == null ? backlogOfTopic(message.text(Part.DESTINATION)) : whole;
+        if (whole == null && !backlog.rules().isAny()) {
+            return;
+        } else if (whole == null) {
+            byNumber.put(chunk.number(index), backlog);
+        }
+        backlog.count(chunk, index, 1);
+        if (!isNotYetDue(chunk, index)) {
+            if (message != null) {
+                learnArrival(chunk.number(index), message);
+            } else if (isBehind) {
+                lastUnreadNumber = Math.max(lastUnreadNumber, chunk.number(index));
+            }
+            admit(backlog, chunk, index, message);
+        }
+    }
+
+    private Backlog backlogOfTopic(String topic) {
+        Backlog backlog = byTopic.get(topic);
+        if (backlog == null) {
+            if (byTopic.size() > 2 * byNumber.size() + SPARE_BACKLOGS) {
+                byTopic.values().removeIf(each -> each.messageCount() == 0);
+            }
+            backlog = new Backlog(this, QueueName.ofTopic(topic), registry.rules(topic, true));
+            byTopic.put(topic, backlog);
+        }
+        return backlog;
+    }
+
+    /** A message that is due joins the order of its backlog, and replaces or is replaced. */
+    private void admit(Backlog backlog, EntryChunk chunk, int index, EncodedMessage message) {
+        long number = chunk.number(index);
+        backlog.offer(chunk, index);
+        registry.awaitTrim(backlog);
+        if (backlog.lastValues() != null) {
+            long loser = backlog.lastValues().offer(message, arrivalUs(number), number);
+            if (loser != LastValueTable.NONE) {
+                replaced.addLong(loser);
+            }
+            backlog.lastValues().shrink(entries, backlog.messageCount());
+        }
+    }
+
+    /**
+     * Corrects the arrival time of a message that became due before the index was made; whether it had to. A scan that needs no
+     * keys or topics leaves this until the message is the oldest, so that a restart does not read all of a deep queue.
+     */
+    public boolean correctArrival(EntryChunk chunk, int index) {
+        long number = chunk.number(index);
+        boolean isCorrected = number <= lastUnreadNumber
+                && learnArrival(number, registry.source().read(chunk, index));
+        if (isCorrected) {
+            backlogOf(number).offer(chunk, index);
+        }
+        return isCorrected;
+    }
+
+    private boolean learnArrival(long number, EncodedMessage message) {
+        long arrivalUs = arrivalsUs.containsKey(number) ? 0 : registry.source().arrivalByHeaders(message);
+        if (arrivalUs > number) {
+            arrivalsUs.put(number, arrivalUs);
+        }
+        return arrivalUs > number;
+    }
+}

@@ -1,0 +1,93 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.agent.RefusedException;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationLimits.AtLimit;
+import io.epona.broker.settings.DestinationSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Where a destination's dead letters go, and which queues keep theirs. See "Settings of dead-letter queues" in the manual. */
+public final class DeadLetterRoutes {
+    /** Stands for the names of temporary destinations, none of which is used again. */
+    private static final String TEMPORARY = "temporary";
+
+    /** A longer chain of limits counts as a cycle: patterns can generate new names without end. */
+    private static final int MAX_CHAIN = 16;
+
+    private static final List<String> DELIVERY_KEYS = List.of("maxDeliveries", "deadLetterQueue");
+    private static final List<String> LIMIT_KEYS =
+            List.of("atLimit", "deadLetterQueue", "maxMessages", "maxBytes", "maxAgeMs");
+
+    private final Policies policies;
+    private final DestinationSettings settings;
+
+    public DeadLetterRoutes(Policies policies) {
+        this.policies = policies;
+        this.settings = policies.settings();
+    }
+
+    /** The name of the dead-letter queue, empty for none. */
+    public String deadLetterQueue(QueueName source) {
+        return policies.policy(source).deadLetterQueueOf(placeholder(source));
+    }
+
+    /** The name of the expiry queue, empty for none. */
+    public String expiryQueue(QueueName source) {
+        return policies.policy(source).expiryQueueOf(placeholder(source));
+    }
+
+    /** Whether {@code maxDeliveries} applies to a queue or subscription. */
+    public boolean limitsDeliveries(QueueName source) {
+        String name = source.destination();
+        if (policies.policy(source).maxDeliveries() == 0) {
+            return false;
+        } else if (source.isTopic()) {
+            return true;
+        } else if (deadLetterQueue(source).equals(name)) {
+            return false;
+        }
+        return hasProperty(name, DELIVERY_KEYS)
+                || !settings.isOwnDeadLetterQueue(name)
+                        && (settings.setsDeliveryLimit(name) || !policies.isForDeadLetters(name));
+    }
+
+    /** The queue for the messages that a destination's limit dead-letters; empty if they must stay. */
+    public String overflowQueue(QueueName source) {
+        String first = nextOverflow(source);
+        List<String> chain = new ArrayList<>();
+        for (String next = first; !next.isEmpty() && !chain.contains(next); ) {
+            if (!source.isTopic() && next.equals(source.destination()) || chain.size() == MAX_CHAIN) {
+                return "";
+            }
+            chain.add(next);
+            next = nextOverflow(QueueName.ofQueue(next));
+        }
+        return isValid(first) ? first : "";
+    }
+
+    private String nextOverflow(QueueName source) {
+        String name = source.destination();
+        DestinationLimits limits = policies.limits(name, source.isTopic());
+        boolean isExempt = !source.isTopic() && settings.isOwnDeadLetterQueue(name) && !hasProperty(name, LIMIT_KEYS);
+        return limits.isAny() && limits.atLimit() == AtLimit.DEAD_LETTER && !isExempt ? deadLetterQueue(source) : "";
+    }
+
+    private boolean hasProperty(String queue, List<String> keys) {
+        return keys.stream().anyMatch(policies.properties(queue, false).values()::containsKey);
+    }
+
+    private static boolean isValid(String name) {
+        try {
+            DestinationName.check(name);
+            return !TemporaryDestinations.isTemporary(name);
+        } catch (RefusedException e) {
+            return false;
+        }
+    }
+
+    private static String placeholder(QueueName source) {
+        return TemporaryDestinations.isTemporary(source.destination()) ? TEMPORARY : source.destination();
+    }
+}

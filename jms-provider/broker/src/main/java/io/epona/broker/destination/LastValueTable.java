@@ -1,0 +1,46 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.selector.PropertyReader;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The newest message of each key in one {@link Backlog}. Keys whose messages have left are dropped lazily. */
+final class LastValueTable {
+    /** No message has this number. */
+    static final long NONE = 0;
+
+    /** So many keys without a message are tolerated in any case. */
+    private static final int SPARE_KEYS = 64;
+
+    private final PropertyReader property;
+    private final Map<String, Newest> byKey = new HashMap<>();
+
+    private record Newest(long arrivalUs, long number) {}
+
+    LastValueTable(String propertyName) {
+        property = new PropertyReader(propertyName);
+    }
+
+    /** Enters a message; the number of the one that is replaced, which may be this one, or {@link #NONE}. */
+    long offer(EncodedMessage message, long arrivalUs, long number) {
+        String key = property.valueOf(message);
+        if (key == null) {
+            return NONE;
+        }
+        Newest former = byKey.get(key);
+        if (former != null && ArrivalHeap.isBefore(arrivalUs, number, former.arrivalUs(), former.number())) {
+            return number;
+        }
+        byKey.put(key, new Newest(arrivalUs, number));
+        return former == null || former.number() == number ? NONE : former.number();
+    }
+
+    /** Forgets the keys whose messages have left, if they are the majority. */
+    void shrink(ObservedQueue entries, long messageCount) {
+        if (byKey.size() > 2 * messageCount + SPARE_KEYS) {
+            byKey.values().removeIf(newest -> !entries.find(newest.number()));
+        }
+    }
+}
