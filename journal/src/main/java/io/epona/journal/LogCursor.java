@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.segment.FileWindow;
 import io.epona.journal.segment.HotTail;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
@@ -105,7 +106,7 @@ final class LogCursor implements JournalCursor {
             return;
         }
         if (length > bytes.capacity()) {
-            allocate(Math.max(length, bytes.capacity() * 2));
+            allocate(FileWindow.grownCapacity(bytes.capacity(), length));
         }
         long end = Math.min(catalog.end(segment), durablePosition.getAsLong());
         bytes.clear().limit((int) Math.max(0, Math.min(bytes.capacity(), end - position)));

@@ -2,6 +2,7 @@ package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.BlockCache;
+import io.epona.journal.segment.FileWindow;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentCatalog;
@@ -60,7 +61,7 @@ final class RecordReader {
         assemble(segment, position, RecordFormat.HEADER_LENGTH, durablePosition);
         int length = checkedLength(assembled, 0, segment, position);
         if (length > assembledBytes.capacity()) {
-            allocate(Math.max(length, assembledBytes.capacity() * 2));
+            allocate(FileWindow.grownCapacity(assembledBytes.capacity(), length));
         }
         if (length <= BlockCache.BLOCK_LENGTH) {
             assemble(segment, position, length, durablePosition);

@@ -3,6 +3,7 @@ package io.epona.broker;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.replica.Replica;
+import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.journal.DurabilityLevel;
@@ -31,6 +32,7 @@ public final class BrokerBuilder {
     private Durability durability = Durability.FSYNC;
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
     private Limits limits = Limits.defaults();
+    private Budgets budgets;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
     private Path users;
     private Path rights;
@@ -160,6 +162,26 @@ public final class BrokerBuilder {
         return this;
     }
 
+    /**
+     * How much of the process the broker may use; {@link Budgets#ofProcess()} by default. Set less if the application needs
+     * more than a third of the heap, or runs several brokers.
+     */
+    public BrokerBuilder budgets(Budgets newBudgets) {
+        budgets = newBudgets;
+        return this;
+    }
+
+    /** By default the heap budget grows by what {@link Limits#memory()} exceeds its own default. */
+    Budgets budgets() {
+        if (budgets != null) {
+            return budgets;
+        }
+        Budgets process = Budgets.ofProcess();
+        long memory = Math.min(limits.memory(), Runtime.getRuntime().maxMemory());
+        return process.withHeap(
+                process.heap() + Math.max(0, memory - Limits.defaults().memory()));
+    }
+
     /** How long what a lost connection holds is kept for it; 5,000 ms by default. */
     public BrokerBuilder resumeGraceMs(int graceMs) {
         resumeGraceMs = graceMs;
@@ -265,9 +287,12 @@ public final class BrokerBuilder {
     }
 
     JournalConfig journalConfig() {
-        return journalSettings
-                .apply(JournalConfig.builder(directory.resolve("journal"))
-                        .level(durability == Durability.FSYNC ? DurabilityLevel.FSYNC : DurabilityLevel.OS))
+        JournalConfig.Builder builder = journalSettings.apply(JournalConfig.builder(directory.resolve("journal"))
+                .level(durability == Durability.FSYNC ? DurabilityLevel.FSYNC : DurabilityLevel.OS));
+        JournalConfig wanted = builder.build();
+        long share = budgets().journalBuffers();
+        return builder.saturationLength((int) Math.min(wanted.saturationLength(), share))
+                .hotTailLength((int) Math.min(wanted.hotTailLength(), share))
                 .build();
     }
 

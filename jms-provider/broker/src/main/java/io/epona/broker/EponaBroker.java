@@ -4,6 +4,7 @@ import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.LeadershipLostException;
+import io.epona.broker.settings.Budgets;
 import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.broker.transport.BrokerTransport;
 import io.epona.broker.users.Users;
@@ -51,6 +52,7 @@ public final class EponaBroker implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final CountDownLatch end = new CountDownLatch(1);
+    private final Budgets budgets;
     private final BrokerTransport transport;
 
     private volatile Journal journal;
@@ -63,7 +65,8 @@ public final class EponaBroker implements AutoCloseable {
 
     private EponaBroker(BrokerBuilder settings) {
         this.settings = settings;
-        this.transport = new BrokerTransport(this::onFailed);
+        this.budgets = settings.budgets();
+        this.transport = new BrokerTransport(budgets, settings.tls().isPresent(), this::onFailed);
     }
 
     /** A builder with default settings: TCP on 127.0.0.1:7667; a directory, or none, must be chosen. */

@@ -10,6 +10,7 @@ import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.session.PeerHandler;
+import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.transport.BrokerTransport;
@@ -158,7 +159,7 @@ class ContainmentTest implements BrokerLoop, Peer {
     @Test
     void shouldReportAnErrorOnTheEventLoopAsTheBrokersFailure() throws Exception {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        BrokerTransport transport = new BrokerTransport(failure::complete);
+        BrokerTransport transport = new BrokerTransport(Budgets.UNLIMITED, false, failure::complete);
         Error planted = new OutOfMemoryError("planted");
         try {
             transport.schedule(0, () -> {

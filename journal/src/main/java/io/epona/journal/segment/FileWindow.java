@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 /** A stretch of a file in memory that moves forward as it is read. What lies beyond the end of the file is zeros. */
 public final class FileWindow {
     private static final int INITIAL_CAPACITY = 256 * 1024;
+    private static final int MAX_GROWTH = 1024 * 1024;
 
     /** Compared at once, which the processor does much faster than word by word. */
     private static final int ZEROS_LENGTH = 4096;
@@ -28,6 +29,11 @@ public final class FileWindow {
         allocate(initialCapacity);
     }
 
+    /** The next capacity of a read buffer. Doubling alone could take twice the longest record of direct memory. */
+    public static int grownCapacity(int capacity, int needed) {
+        return Math.max(needed, capacity + Math.min(capacity, MAX_GROWTH));
+    }
+
     private void allocate(int capacity) {
         bytes = ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN);
         view.wrap(bytes.duplicate());
@@ -43,7 +49,7 @@ public final class FileWindow {
     public int require(long offset, int length) throws IOException {
         if (offset < start || offset + length > end) {
             if (length > bytes.capacity()) {
-                allocate(Math.max(length, bytes.capacity() * 2));
+                allocate(grownCapacity(bytes.capacity(), length));
             }
             load(offset);
         }

@@ -16,6 +16,14 @@ public interface BrokerLoop {
         return System.nanoTime();
     }
 
+    /** How much of their budgets the sockets use; all 0 for a loop without sockets. */
+    default SocketUsage socketUsage() {
+        return new SocketUsage(0, 0, 0, 0);
+    }
+
+    /** Established sockets, and the direct memory of frames that are partly received or not sent yet. */
+    record SocketUsage(long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes) {}
+
     /** A task that is due later. */
     @FunctionalInterface
     interface Timer {

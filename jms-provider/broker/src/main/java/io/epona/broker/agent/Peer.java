@@ -17,6 +17,11 @@ public interface Peer {
     /** Whether the client takes data fast enough for more to be sent. */
     boolean isWritable();
 
+    /** Whether the budget of sockets allows a connection on this one. Administrators have a reserve. */
+    default boolean isWithinSocketBudget(boolean isAdministrator) {
+        return true;
+    }
+
     /** The client has introduced itself: longer frames may come in. */
     void admit();
 

@@ -16,6 +16,7 @@ import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /**
  * Shows clients the messages of a queue without giving them any. A request says where the one before it came to, so nothing
@@ -25,13 +26,15 @@ public final class Browsing {
     /** How many requests may wait, of all clients. */
     private static final int PENDING_LIMIT = 10_000;
 
+    private static final int RETRY_MS = 5;
+
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     private final BrokerState state;
     private final Deliveries deliveries;
     private final BrokerLoop loop;
     private final Answers answers;
-    private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private final ScanBudget budget = new ScanBudget();
     private boolean isScheduled;
 
@@ -55,13 +58,10 @@ public final class Browsing {
         QueueWalk walk = new QueueWalk(queue, last, request.priority(), request.afterMessage());
         int generation = connection.generation();
         session.afterDurable(peer -> {
-            pending.add(() -> {
-                if (connection.generation() == generation) {
-                    connection.tell(present -> answers.readOnly(
-                            connection, request.request(), () -> answer(present, request, last, walk, selector)));
-                }
-            });
-            schedule();
+            Consumer<Peer> answer = present -> answers.readOnly(
+                    connection, request.request(), () -> answer(present, request, last, walk, selector));
+            pending.add(new Pending(connection, generation, answer));
+            schedule(0);
         });
     }
 
@@ -72,17 +72,39 @@ public final class Browsing {
         return selector;
     }
 
-    private void schedule() {
+    private record Pending(Connection connection, int generation, Consumer<Peer> answer) {
+        /** Returns false if the client cannot take messages now. */
+        boolean tryAnswer() {
+            Peer peer = connection.peer();
+            if (peer == null || connection.generation() != generation) {
+                return true;
+            }
+            boolean isWritable = peer.isWritable();
+            if (isWritable) {
+                answer.accept(peer);
+            }
+            return isWritable;
+        }
+    }
+
+    private void schedule(long delayMs) {
         if (!isScheduled && !pending.isEmpty()) {
             isScheduled = true;
-            loop.schedule(0, this::answerNext);
+            loop.schedule(delayMs, this::answerNext);
         }
     }
 
     private void answerNext() {
         isScheduled = false;
-        pending.remove().run();
-        schedule();
+        for (int left = pending.size(); left > 0; left--) {
+            Pending next = pending.remove();
+            if (next.tryAnswer()) {
+                schedule(0);
+                return;
+            }
+            pending.add(next);
+        }
+        schedule(RETRY_MS);
     }
 
     private void answer(Peer peer, BrowseRequest request, long last, QueueWalk walk, Selector selector) {

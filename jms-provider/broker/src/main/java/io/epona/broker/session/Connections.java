@@ -72,6 +72,12 @@ public final class Connections implements Recorded {
         if (known != null && known.user() != user) {
             throw new RefusedException(ErrorCode.AUTHENTICATION_FAILED, "connection belongs to another user");
         }
+        if (!peer.isWithinSocketBudget(isAdministrator(user, peer))) {
+            throw new RefusedException(
+                    ErrorCode.TOO_MANY_CONNECTIONS,
+                    "too many sockets for the open file limit or the heap: budget="
+                            + service.loop().socketUsage().socketBudget());
+        }
         if (known != null && (!isResuming || !known.clientId().equals(clientId))) {
             end(known, false);
             known = null;
@@ -91,6 +97,11 @@ public final class Connections implements Recorded {
         takeOver(known);
         known.attach(peer, name);
         return new Admission(known, true);
+    }
+
+    /** Who may use the reserves of the budgets. The HTTP port connects from within the process. */
+    private static boolean isAdministrator(User user, Peer peer) {
+        return user != null && user.has(User.ADMIN) || peer.remoteAddress().startsWith("vm://");
     }
 
     private void checkRoom() throws RefusedException {

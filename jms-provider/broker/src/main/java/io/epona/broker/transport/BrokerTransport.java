@@ -2,12 +2,14 @@ package io.epona.broker.transport;
 
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.settings.Budgets;
 import io.epona.journal.DurabilityListener;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.TlsAcceptor;
+import io.epona.protocol.transport.TransportBudgets;
 import io.epona.protocol.transport.Transports;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -42,6 +44,9 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
     private final Runnable durable = this::durable;
     private final DutyCycles cycles;
+    private final Budgets budgets;
+    private final TransportBudgets socketBudgets;
+    private final OutboundBackpressure backpressure;
 
     private BrokerCore core;
     private final List<Channel> serverChannels = new ArrayList<>();
@@ -56,17 +61,21 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
      *
      * @param onFailed is told the error that ended it, on the event loop or the journal's thread
      */
-    public BrokerTransport(Consumer<Throwable> onFailed) {
+    public BrokerTransport(Budgets budgets, boolean hasTls, Consumer<Throwable> onFailed) {
         this.group = Transports.newServerLoop("epona-broker");
         this.loop = group.next();
         this.cycles = new DutyCycles(loop, () -> guard(this::endCycle));
         this.onFailed = onFailed;
+        this.budgets = budgets;
+        this.socketBudgets = new TransportBudgets(
+                loop, budgets.sockets(hasTls), budgets.socketBuffers(), TransportBudgets.STALL_TIMEOUT_MS);
+        this.backpressure = new OutboundBackpressure(socketBudgets.outbound(), this);
     }
 
     /** Has the core served from now on. */
     public void start(BrokerCore startedCore) {
         core = startedCore;
-        endpoint = new Transports.Endpoint(loop, this::accept);
+        endpoint = new Transports.Endpoint(loop, this::accept, socketBudgets);
         loop.execute(() -> guard(() -> {
             core.start();
             requestCycle();
@@ -112,7 +121,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     }
 
     private FrameListener accept(FrameLink link) {
-        ClientPeer peer = new ClientPeer(this, link);
+        ClientPeer peer = new ClientPeer(this, link, backpressure);
         peers.add(peer);
         guard(() -> peer.bind(core.accept(peer)));
         peer.updateReading();
@@ -171,6 +180,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     private void endCycle() {
         core.endCycle();
         flushPeers();
+        backpressure.endCycle();
         if (isSaturated != core.isSaturated()) {
             isSaturated = !isSaturated;
             peers.forEach(ClientPeer::updateReading);
@@ -189,6 +199,15 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     @Override
     public void flush() {
         flushPeers();
+    }
+
+    @Override
+    public SocketUsage socketUsage() {
+        return new SocketUsage(
+                socketBudgets.socketCount(),
+                socketBudgets.socketLimit(),
+                socketBudgets.bufferBytes(),
+                2 * budgets.socketBuffers());
     }
 
     @Override

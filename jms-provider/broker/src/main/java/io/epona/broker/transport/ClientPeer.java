@@ -18,16 +18,19 @@ final class ClientPeer implements Peer, FrameListener {
 
     private final BrokerTransport transport;
     private final FrameLink link;
-    private final FrameBuffer frames = new FrameBuffer();
+    private final OutboundBackpressure backpressure;
+    private final FrameBuffer frames;
 
     private PeerHandler handler;
     private boolean isDirty;
     private boolean isHeldUp;
     private boolean isClosed;
 
-    ClientPeer(BrokerTransport transport, FrameLink link) {
+    ClientPeer(BrokerTransport transport, FrameLink link, OutboundBackpressure backpressure) {
         this.transport = transport;
         this.link = link;
+        this.backpressure = backpressure;
+        this.frames = backpressure.newBuffer();
     }
 
     void bind(PeerHandler peerHandler) {
@@ -62,6 +65,11 @@ final class ClientPeer implements Peer, FrameListener {
         }
         handler.onSent();
         frames.writeTo(link);
+        resume();
+    }
+
+    /** Lets deliveries go on if they were held up and can. */
+    void resume() {
         if (isHeldUp && isWritable()) {
             isHeldUp = false;
             handler.onWritable();
@@ -70,9 +78,15 @@ final class ClientPeer implements Peer, FrameListener {
 
     @Override
     public boolean isWritable() {
-        boolean isWritable = !isClosed && frames.length() < MAX_BUFFERED && link.isWritable();
+        boolean isWritable =
+                !isClosed && backpressure.admits(this, isDirty) && frames.length() < MAX_BUFFERED && link.isWritable();
         isHeldUp |= !isWritable;
         return isWritable;
+    }
+
+    @Override
+    public boolean isWithinSocketBudget(boolean isAdministrator) {
+        return link.isWithinSocketBudget(isAdministrator);
     }
 
     @Override

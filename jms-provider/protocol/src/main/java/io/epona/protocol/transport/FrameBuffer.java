@@ -22,6 +22,9 @@ public final class FrameBuffer {
     /** Null to take Netty's. */
     private final FrameMemory memory;
 
+    /** Null for none. */
+    private final OutboundBudget budget;
+
     private final ArrayDeque<ByteBuf> full = new ArrayDeque<>();
     private final NioBuffer view = new NioBuffer();
     private ByteBuf current;
@@ -29,15 +32,28 @@ public final class FrameBuffer {
 
     /** For an event loop. */
     public FrameBuffer() {
-        this(null);
+        this(null, null);
     }
 
     /** @param memory for a buffer that any thread may fill */
     public FrameBuffer(FrameMemory memory) {
+        this(memory, null);
+    }
+
+    private FrameBuffer(FrameMemory memory, OutboundBudget budget) {
         this.memory = memory;
+        this.budget = budget;
+    }
+
+    /** For an event loop; charges all that it allocates to a budget. */
+    public static FrameBuffer charging(OutboundBudget budget) {
+        return new FrameBuffer(null, budget);
     }
 
     private ByteBuf allocate(int chunkLength) {
+        if (budget != null) {
+            budget.charge(chunkLength);
+        }
         if (memory != null && chunkLength <= FrameMemory.MAX_LENGTH) {
             return memory.take(chunkLength);
         }

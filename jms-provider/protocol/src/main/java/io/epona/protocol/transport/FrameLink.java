@@ -23,6 +23,11 @@ public interface FrameLink {
     /** Stops or resumes reading from the peer. Event loop only. */
     void setReading(boolean isReading);
 
+    /** Whether the budget of sockets allows a connection on this link. Event loop only. */
+    default boolean isWithinSocketBudget(boolean isAdministrator) {
+        return true;
+    }
+
     /** Lets longer frames in, once the peer has introduced itself. Event loop only. */
     void setMaxFrameLength(int length);
 

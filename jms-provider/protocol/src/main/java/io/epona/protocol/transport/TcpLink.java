@@ -103,6 +103,11 @@ final class TcpLink implements FrameLink {
     }
 
     @Override
+    public boolean isWithinSocketBudget(boolean isAdministrator) {
+        return socket.isWithinBudget(isAdministrator);
+    }
+
+    @Override
     public void setMaxFrameLength(int length) {
         maxFrameLength = length;
         socket.allowSharing();

@@ -32,9 +32,6 @@ import org.slf4j.LoggerFactory;
 final class TcpSocket extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TcpSocket.class);
 
-    /** A long frame gets more room as it comes, so that nobody takes much by saying that much will come. */
-    private static final int FIRST_PART_LENGTH = 64 * 1024;
-
     /** So many frames are seen at once before they are handed over: what is fetched for them must not drive out each other. */
     private static final int AHEAD_LIMIT = 32;
 
@@ -56,8 +53,13 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
     private boolean isShareable;
     private boolean isClosedToOthers;
     private boolean isEnding;
-    /** The part of a frame whose rest has not come; null if there is none. */
-    private ByteBuf unread;
+
+    private final PartialFrame partial;
+
+    /** Both null on a socket without budgets, such as a client's. */
+    private final TransportBudgets budgets;
+
+    private SocketBacklog backlog;
 
     /** Null before the socket is connected, and if it met itself. */
     private SocketWriter writer;
@@ -67,9 +69,11 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
 
     private volatile Channel channel;
 
-    TcpSocket(boolean isClient, Function<FrameLink, FrameListener> listeners) {
+    TcpSocket(boolean isClient, Transports.Endpoint endpoint) {
         this.isClient = isClient;
-        this.listeners = listeners;
+        this.listeners = endpoint.listeners();
+        this.budgets = endpoint.budgets();
+        this.partial = new PartialFrame(this, budgets == null ? null : budgets.inbound());
     }
 
     @Override
@@ -85,6 +89,11 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
         if (isClient) {
             listeners = null;
         }
+        if (budgets != null) {
+            backlog = new SocketBacklog(this, channel);
+            budgets.outbound().add(backlog);
+            budgets.sockets().onAccepted(this);
+        }
         super.channelActive(context);
     }
 
@@ -99,6 +108,14 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
     /** The peers know each other, so that there may be further links. */
     void allowSharing() {
         isShareable = true;
+        if (budgets != null) {
+            budgets.sockets().onEstablished(this);
+        }
+    }
+
+    /** See {@link FrameLink#isWithinSocketBudget}. */
+    boolean isWithinBudget(boolean isAdministrator) {
+        return budgets == null || budgets.sockets().admits(this, isAdministrator);
     }
 
     /** See {@link FrameLink#closeToOthers}. */
@@ -129,38 +146,25 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            while (unread != null && in.isReadable()) {
-                unread.writeBytes(in, Math.min(in.readableBytes(), wholeLength(unread) - unread.readableBytes()));
-                cut(unread);
-                if (isOver() || !unread.isReadable()) {
-                    forget();
+            while (!partial.isEmpty() && in.isReadable()) {
+                ByteBuf part = partial.append(in);
+                cut(part);
+                if (isOver() || !part.isReadable()) {
+                    partial.clear();
                 }
             }
             cut(in);
             if (!isOver() && in.isReadable()) {
-                unread = context.alloc().directBuffer(Math.min(wholeLength(in), FIRST_PART_LENGTH));
-                unread.writeBytes(in);
+                partial.begin(context.alloc(), in);
             }
+            partial.chargeBudget();
         } finally {
             in.release();
         }
     }
 
-    /** Of the frame or mark that begins here, or of its length field if that is not whole. */
-    private static int wholeLength(ByteBuf part) {
-        boolean hasLength = part.readableBytes() >= Protocol.LENGTH_PREFIX;
-        return Protocol.LENGTH_PREFIX + (hasLength ? part.getIntLE(part.readerIndex()) : 0);
-    }
-
     private boolean isOver() {
         return isEnding || !channel.isOpen();
-    }
-
-    private void forget() {
-        if (unread != null) {
-            unread.release();
-            unread = null;
-        }
     }
 
     private void cut(ByteBuf in) {
@@ -356,7 +360,11 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         super.channelInactive(context);
-        forget();
+        partial.clear();
+        if (backlog != null) {
+            budgets.outbound().remove(backlog);
+            budgets.sockets().onClosed(this);
+        }
         isEnding = true;
         List<TcpLink> last = List.copyOf(links.values());
         links.clear();
@@ -428,8 +436,15 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
+    /** Closes the socket to free its memory. The client reconnects and resumes. */
+    void evict(String reason) {
+        LOGGER.warn("socket closed: peer={} reason={}", remoteAddress(), reason);
+        drop();
+    }
+
+    /** A peer that is kept waiting is not silent. */
     long lastReadNs() {
-        return lastReadNs;
+        return partial.isWaiting() ? System.nanoTime() : lastReadNs;
     }
 
     String remoteAddress() {

@@ -46,8 +46,17 @@ public final class Transports {
         private static final boolean USES_EPOLL = isNativeAccessSilent() && Epoll.isAvailable();
     }
 
-    /** A side of a link: the event loop it lives on, and what makes a listener for each link. */
-    public record Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners) {}
+    /**
+     * A side of a link: the event loop it lives on, and what makes a listener for each link.
+     *
+     * @param budgets of the links that it accepts; null for none
+     */
+    public record Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners, TransportBudgets budgets) {
+        /** Without budgets. */
+        public Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners) {
+            this(loop, listeners, null);
+        }
+    }
 
     /** From JDK 24 on, loading a native library without leave prints a warning; then the JDK's own sockets are used. */
     private static boolean isNativeAccessSilent() {
@@ -107,13 +116,13 @@ public final class Transports {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new LinkInitializer(false, endpoint.listeners(), tls))
+                .childHandler(new LinkInitializer(false, endpoint, tls))
                 .bind(address);
     }
 
     /** Connects to a TCP address. The listener is made once the connection stands; the future fails if it never does. */
     public static Future<Void> connect(InetSocketAddress address, int timeoutMs, Endpoint endpoint) {
-        ChannelInitializer<Channel> socket = new LinkInitializer(true, endpoint.listeners(), null);
+        ChannelInitializer<Channel> socket = new LinkInitializer(true, endpoint, null);
         return connect(address, timeoutMs, endpoint.loop(), () -> new ClientChannel(endpoint.loop()), socket);
     }
 
@@ -132,8 +141,7 @@ public final class Transports {
                         engine,
                         task -> BareThreads.newThread(task, "epona-client-tls").start());
                 tls.setHandshakeTimeoutMillis(timeoutMs);
-                channel.pipeline()
-                        .addLast(tls, new TlsOpening(tls, new TcpSocket(true, endpoint.listeners()), outcome));
+                channel.pipeline().addLast(tls, new TlsOpening(tls, new TcpSocket(true, endpoint), outcome));
             }
         };
         // Not a channel that other threads write to: they would do so past the encryption.
@@ -199,19 +207,19 @@ public final class Transports {
 
     private static final class LinkInitializer extends ChannelInitializer<Channel> {
         private final boolean isClient;
-        private final Function<FrameLink, FrameListener> listeners;
+        private final Endpoint endpoint;
         private final TlsAcceptor tls;
 
         /** @param tls null for a socket without TLS */
-        LinkInitializer(boolean isClient, Function<FrameLink, FrameListener> listeners, TlsAcceptor tls) {
+        LinkInitializer(boolean isClient, Endpoint endpoint, TlsAcceptor tls) {
             this.isClient = isClient;
-            this.listeners = listeners;
+            this.endpoint = endpoint;
             this.tls = tls;
         }
 
         @Override
         protected void initChannel(Channel channel) {
-            TcpSocket socket = new TcpSocket(isClient, listeners);
+            TcpSocket socket = new TcpSocket(isClient, endpoint);
             if (tls != null) {
                 channel.pipeline().addLast(new TlsEntrance(tls, socket));
             }

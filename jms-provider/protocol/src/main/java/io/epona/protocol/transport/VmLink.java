@@ -9,12 +9,15 @@ import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One end of a link inside the JVM: what one side writes is handed to the event loop of the other. Each end lives on its
  * own event loop. Frames are not checked, both ends are this library.
  */
-final class VmLink implements FrameLink {
+final class VmLink implements FrameLink, OutboundBudget.Backlog {
+    private static final Logger LOGGER = LoggerFactory.getLogger(VmLink.class);
     private static final long HIGH_WATER_MARK = 1024 * 1024;
     private static final long LOW_WATER_MARK = 512 * 1024;
 
@@ -25,6 +28,10 @@ final class VmLink implements FrameLink {
     /** Bytes written by this end that the peer has not read yet. */
     private final AtomicLong unreadBytes = new AtomicLong();
 
+    /** Null for none. */
+    private OutboundBudget budget;
+
+    private long writtenBytes;
     private VmLink peer;
     private FrameListener listener;
     private boolean isReading = true;
@@ -43,6 +50,10 @@ final class VmLink implements FrameLink {
         server.peer = client;
         client.peer = server;
         server.loop.execute(() -> {
+            if (accepting.budgets() != null) {
+                server.budget = accepting.budgets().outbound();
+                server.budget.add(server);
+            }
             server.listener = accepting.listeners().apply(server);
             if (!Transports.execute(
                     client.loop, () -> client.listener = connecting.listeners().apply(client))) {
@@ -53,6 +64,7 @@ final class VmLink implements FrameLink {
 
     @Override
     public void write(ByteBuf frames) {
+        writtenBytes += frames.readableBytes();
         unreadBytes.addAndGet(frames.readableBytes());
         if (!Transports.execute(peer.loop, () -> peer.receive(frames))) {
             // The other side has ended its event loop without a word, as a broker does that is stopped.
@@ -146,11 +158,30 @@ final class VmLink implements FrameLink {
     private void end() {
         if (!isClosed) {
             isClosed = true;
+            if (budget != null) {
+                budget.remove(this);
+            }
             for (ByteBuf frames = held.poll(); frames != null; frames = held.poll()) {
                 frames.release();
             }
             listener.onClosed();
         }
+    }
+
+    @Override
+    public long heldBytes() {
+        return unreadBytes.get();
+    }
+
+    @Override
+    public long sentMark() {
+        return writtenBytes - unreadBytes.get();
+    }
+
+    @Override
+    public void evict(String reason) {
+        LOGGER.warn("link closed: peer={} reason={}", remoteAddress(), reason);
+        close();
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Looks at what Linux allows a broker and has done to it. Of other systems it knows nothing. */
 final class SystemCheck {
-    /** What a broker has open besides its clients: libraries, segments, ports. */
+    /** What a broker has open besides its clients: libraries, segments, ports. It also leaves an eighth of the limit free. */
     private static final int OWN_FILES = 200;
 
     private static final long KIB = 1 << 10;
@@ -78,7 +78,7 @@ final class SystemCheck {
     private void checkFiles(int connections) {
         Long limit = number("proc/" + process + "/limits", "Max open files +(\\d+)");
         examination.note("openFilesLimit", limit);
-        if (limit != null && limit < connections + OWN_FILES) {
+        if (limit != null && limit - limit / 8 < connections + OWN_FILES) {
             examination.add(
                     "open files",
                     "are too few for limits.connections: limit=" + limit + " connections=" + connections,

@@ -1,6 +1,7 @@
 package io.epona.server.http;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.ProcessLimits;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.tls.ServerTls;
@@ -51,7 +52,7 @@ public final class HttpPort implements AutoCloseable {
     /** Left to itself, the kernel buffers megabytes for each slow client, and hides its progress. */
     private static final int SEND_BUFFER_SIZE = 128 * 1024;
 
-    private static final int SOCKET_LIMIT = 1024;
+    private static final int MAX_SOCKETS = 1024;
     /** No route reads a body; one up to this size is received, so that the client gets a clear error. */
     private static final int BODY_LIMIT = 64 * 1024;
 
@@ -69,6 +70,7 @@ public final class HttpPort implements AutoCloseable {
             1, new DefaultThreadFactory("epona-http-io", true), NioIoHandler.newFactory());
     private final Pages pages;
     private final AtomicInteger socketCount = new AtomicInteger();
+    private final long socketLimit = socketLimit();
     private Channel server;
 
     private HttpPort(String host, boolean isLocal, SSLContext tls, List<Route> more, long timeoutMs) {
@@ -173,9 +175,15 @@ public final class HttpPort implements AutoCloseable {
         server = bound.channel();
     }
 
+    /** Half of the descriptors that the broker leaves to the rest of the process, and an eighth of the direct memory. */
+    private static long socketLimit() {
+        long fitting = Math.min(ProcessLimits.maxOpenFiles() / 16, ProcessLimits.maxDirectMemory() / 8 / BODY_LIMIT);
+        return Math.min(MAX_SOCKETS, fitting);
+    }
+
     private void accept(Channel channel) {
         channel.closeFuture().addListener(closed -> socketCount.decrementAndGet());
-        if (socketCount.incrementAndGet() > SOCKET_LIMIT) {
+        if (socketCount.incrementAndGet() > socketLimit) {
             channel.close();
             return;
         }

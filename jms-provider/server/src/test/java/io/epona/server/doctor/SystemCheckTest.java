@@ -31,7 +31,7 @@ class SystemCheckTest {
     void shouldSayNothingWhereNothingIsKnownOrWrong() throws IOException {
         assertEquals(List.of(), subjects(10_000, GIB));
 
-        write("proc/17/limits", "Max open files            10200                10200                files\n");
+        write("proc/17/limits", "Max open files            11657                11657                files\n");
         write("proc/17/cgroup", "0::/system.slice/epona.service\n");
         write("proc/17/status", "VmSwap:\t       0 kB\n");
         write("proc/meminfo", "MemTotal:       8388608 kB\nMemAvailable:    4194304 kB\nSwapTotal:  0 kB\n");

@@ -1,0 +1,52 @@
+package io.epona.broker.settings;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.epona.protocol.transport.TransportBudgets;
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What the operating system and the JVM allow this process. Thread-safe; not public API. */
+public final class ProcessLimits {
+    private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
+
+    private ProcessLimits() {}
+
+    /** In bytes. */
+    public static long maxDirectMemory() {
+        return TransportBudgets.maxDirectMemory();
+    }
+
+    /** {@link Integer#MAX_VALUE} if there is no limit or it is not known. */
+    public static long maxOpenFiles() {
+        try {
+            // The management beans would lengthen every start.
+            Matcher limit = OPEN_FILES.matcher(Files.readString(Path.of("/proc/self/limits")));
+            return limit.find() ? Long.parseLong(limit.group(1)) : Integer.MAX_VALUE;
+        } catch (IOException e) {
+            return maxOpenFilesOfBean();
+        }
+    }
+
+    private static long maxOpenFilesOfBean() {
+        try {
+            return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                            && unix.getMaxFileDescriptorCount() > 0
+                    ? unix.getMaxFileDescriptorCount()
+                    : Integer.MAX_VALUE;
+        } catch (NoClassDefFoundError e) {
+            // The runtime image has no management modules.
+            return Integer.MAX_VALUE;
+        }
+    }
+
+    /** 0 if it is not known. */
+    static int openFileCount() {
+        String[] descriptors = new File("/dev/fd").list();
+        return descriptors == null ? 0 : descriptors.length;
+    }
+}

@@ -1,0 +1,68 @@
+package io.epona.broker.transport;
+
+import io.epona.broker.agent.BrokerLoop;
+import io.epona.protocol.transport.FrameBuffer;
+import io.epona.protocol.transport.OutboundBudget;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Pauses deliveries to all clients while unsent frames exhaust their budget, and resumes them in turn. Event loop only. */
+final class OutboundBackpressure {
+    private static final int POLL_MS = 2;
+
+    private final OutboundBudget budget;
+    private final BrokerLoop loop;
+    private final Set<ClientPeer> unserved = new LinkedHashSet<>();
+    /** These go last, or one busy client would take the whole budget each time. */
+    private final Set<ClientPeer> served = new LinkedHashSet<>();
+
+    private boolean isPollScheduled;
+
+    OutboundBackpressure(OutboundBudget budget, BrokerLoop loop) {
+        this.budget = budget;
+        this.loop = loop;
+    }
+
+    FrameBuffer newBuffer() {
+        return FrameBuffer.charging(budget);
+    }
+
+    /**
+     * Whether messages may be written; if not, the peer is resumed when they may.
+     *
+     * @param wasServed whether something was written to the peer in this duty cycle
+     */
+    boolean admits(ClientPeer peer, boolean wasServed) {
+        if (budget.isExhausted()) {
+            (wasServed ? served : unserved).add(peer);
+            return false;
+        }
+        return true;
+    }
+
+    /** Called once all peers are flushed. */
+    void endCycle() {
+        if (!budget.isExhausted()) {
+            return;
+        }
+        budget.recount();
+        if (!budget.isExhausted()) {
+            resume();
+        } else if (!isPollScheduled) {
+            // A duty cycle follows every timer.
+            isPollScheduled = true;
+            loop.schedule(POLL_MS, () -> isPollScheduled = false);
+        }
+    }
+
+    private void resume() {
+        unserved.removeAll(served);
+        List<ClientPeer> paused = new ArrayList<>(unserved);
+        paused.addAll(served);
+        unserved.clear();
+        served.clear();
+        paused.forEach(ClientPeer::resume);
+    }
+}

@@ -1,0 +1,137 @@
+package io.epona.protocol.transport;
+
+import io.epona.protocol.Protocol;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
+/** The received part of a socket's current frame, if that spans several reads. Event loop only. */
+final class PartialFrame {
+    /** A long frame gets more room only once this much has arrived: announcing a length takes no memory from others. */
+    private static final int FIRST_PART_LENGTH = 64 * 1024;
+
+    /** A shorter part, such as that of an acknowledgement, is never rejected. */
+    private static final int FREE_LENGTH = 4 * 1024;
+
+    private static final int NO_MARK = -1;
+
+    private final TcpSocket socket;
+    /** Null on a socket without one. */
+    private final InboundBudget budget;
+
+    /** Null between frames. */
+    private ByteBuf bytes;
+
+    /** Of the whole frame once it has asked for a reservation, else 0. */
+    private int length;
+
+    private boolean isWaiting;
+    private int unreserved;
+    private int mark = NO_MARK;
+
+    PartialFrame(TcpSocket socket, InboundBudget budget) {
+        this.socket = socket;
+        this.budget = budget;
+    }
+
+    boolean isEmpty() {
+        return bytes == null;
+    }
+
+    /** Takes all that is left of a read, which is less than a frame. */
+    void begin(ByteBufAllocator allocator, ByteBuf in) {
+        bytes = allocator.directBuffer(Math.min(wholeLength(in), FIRST_PART_LENGTH));
+        bytes.writeBytes(in);
+    }
+
+    /** Takes what belongs to this frame, and returns all that there is of it. */
+    ByteBuf append(ByteBuf in) {
+        if (isReserved() && bytes.capacity() < length) {
+            bytes.capacity(length);
+        }
+        return bytes.writeBytes(in, Math.min(in.readableBytes(), wholeLength(bytes) - bytes.readableBytes()));
+    }
+
+    /** Of the frame or mark that begins here, or of its length field if that is not whole. */
+    private static int wholeLength(ByteBuf part) {
+        boolean hasLength = part.readableBytes() >= Protocol.LENGTH_PREFIX;
+        return Protocol.LENGTH_PREFIX + (hasLength ? part.getIntLE(part.readerIndex()) : 0);
+    }
+
+    /** Called after each read. May pause the socket until there is memory, or close it if too many wait already. */
+    void chargeBudget() {
+        if (budget == null || bytes == null) {
+            return;
+        }
+        if (length == 0 && bytes.readableBytes() >= FIRST_PART_LENGTH) {
+            length = wholeLength(bytes);
+            setWaiting(true);
+            budget.reserve(this);
+        }
+        if (!setUnreserved(isReserved() || bytes.capacity() <= FREE_LENGTH ? 0 : bytes.capacity())) {
+            abort("too many sockets wait for direct memory");
+        }
+    }
+
+    private boolean setUnreserved(int newUnreserved) {
+        int added = newUnreserved - unreserved;
+        unreserved = newUnreserved;
+        return budget.addUnreserved(added);
+    }
+
+    int length() {
+        return length;
+    }
+
+    /** Whether its socket is not read from because the frame waits for memory. */
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    private boolean isReserved() {
+        return length != 0 && !isWaiting;
+    }
+
+    void onReserved() {
+        setWaiting(false);
+    }
+
+    private void setWaiting(boolean isNowWaiting) {
+        if (isWaiting != isNowWaiting) {
+            isWaiting = isNowWaiting;
+            socket.onReadingChanged(!isWaiting);
+        }
+    }
+
+    void markProgress() {
+        mark = bytes.readableBytes();
+    }
+
+    /** Closes the socket if nothing has arrived since {@link #markProgress}. */
+    void closeIfStalled() {
+        if (mark == bytes.readableBytes()) {
+            abort("its frame has stalled while others wait for direct memory");
+        }
+    }
+
+    private void abort(String reason) {
+        socket.evict(reason);
+        clear();
+    }
+
+    void clear() {
+        if (bytes == null) {
+            return;
+        }
+        bytes.release();
+        bytes = null;
+        if (unreserved != 0) {
+            setUnreserved(0);
+        }
+        if (length != 0) {
+            budget.release(this);
+            setWaiting(false);
+            length = 0;
+            mark = NO_MARK;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.epona.protocol.transport;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.internal.PlatformDependent;
+
+/** The file descriptors and the direct memory that all accepted sockets of an event loop may use. Event loop only. */
+public final class TransportBudgets {
+    /** While others wait for its memory, a socket that makes no progress for this long is closed. */
+    public static final long STALL_TIMEOUT_MS = 5_000;
+
+    private final SocketBudget sockets;
+    private final InboundBudget inbound;
+    private final OutboundBudget outbound;
+
+    /**
+     * @param socketLimit how many sockets may be open
+     * @param bufferLimit bytes for partly received frames, and as many again for unsent ones
+     */
+    public TransportBudgets(EventLoop loop, int socketLimit, long bufferLimit, long stallTimeoutMs) {
+        sockets = new SocketBudget(socketLimit);
+        inbound = new InboundBudget(loop, bufferLimit, stallTimeoutMs);
+        outbound = new OutboundBudget(bufferLimit, stallTimeoutMs);
+    }
+
+    /** Bytes of direct memory that this JVM may allocate. Any thread. */
+    public static long maxDirectMemory() {
+        return PlatformDependent.maxDirectMemory();
+    }
+
+    SocketBudget sockets() {
+        return sockets;
+    }
+
+    InboundBudget inbound() {
+        return inbound;
+    }
+
+    public OutboundBudget outbound() {
+        return outbound;
+    }
+
+    /** How many sockets have completed the handshake. */
+    public int socketCount() {
+        return sockets.establishedCount();
+    }
+
+    /** How many sockets may complete it, without the reserve for administrators. */
+    public int socketLimit() {
+        return sockets.establishedLimit(false);
+    }
+
+    /** Bytes that partly received and unsent frames hold now. */
+    public long bufferBytes() {
+        return inbound.used() + outbound.count();
+    }
+}
