@@ -49,7 +49,6 @@ import io.epona.broker.session.Pace;
 import io.epona.broker.session.PeerHandler;
 import io.epona.broker.session.Service;
 import io.epona.broker.session.TemporaryRequests;
-import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.Recorded;
 import io.epona.broker.transaction.BranchCompletion;
@@ -63,16 +62,12 @@ import io.epona.journal.RecoveryHandler;
 import io.epona.journal.timing.FlightRecording;
 import io.epona.protocol.ErrorCode;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The agent that owns the broker's state and the order of work. Everything is called on its event loop, except
@@ -82,7 +77,6 @@ import org.slf4j.LoggerFactory;
  * journal, hands out messages and lets the answers go. What depends on the disk follows in {@link #onDurable}.
  */
 public final class BrokerCore {
-    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCore.class);
 
     /** With no more than these waiting for the disk, and nothing to be told, the loop may as well wait with them. */
     private static final int FEW_WAITING = 2;
@@ -113,10 +107,10 @@ public final class BrokerCore {
     private final BacklogIndexer backlogIndexer;
     private final Timetable timetable;
     private final Gathering gathering;
+    private final FormerHolders formerHolders;
     private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
     private boolean isUpkeepScheduled;
     private boolean isWriteScheduled;
-    private final Queue<MessageQueue> queuesAwaitingHolders = new ArrayDeque<>();
 
     /**
      * Rebuilds the state from the journal.
@@ -162,6 +156,7 @@ public final class BrokerCore {
         this.temporaryRequests = new TemporaryRequests(state.destinations(), deliveries);
         this.gathering = new Gathering(service.confirmations(), loop);
         this.connections = new Connections(service);
+        this.formerHolders = new FormerHolders(service, connections);
         this.timetable = timetable(state, throttle);
         this.gate = new Gate(service, connections, requests(policies));
         List<Recorded> recorded = new ArrayList<>(state.recorded());
@@ -301,15 +296,8 @@ public final class BrokerCore {
 
     /** Begins to serve. Queues whose former consumers may hold messages wait for them a while. */
     public void start() {
+        formerHolders.await();
         activateFormat();
-        for (MessageQueue queue : service.state().destinations().durableQueues()) {
-            if (!queue.awaitedHolders().isEmpty()) {
-                queuesAwaitingHolders.add(queue);
-            }
-        }
-        if (!queuesAwaitingHolders.isEmpty()) {
-            loop.schedule(service.settings().resumeGraceMs(), this::giveUpHolders);
-        }
         loop.requestCycle();
         latecomers.resume();
         timetable.begin();
@@ -323,23 +311,6 @@ public final class BrokerCore {
                 .effects()
                 .format()
                 .activate(commonVersion.getAsInt(), service.state().effects());
-    }
-
-    private void giveUpHolders() {
-        for (MessageQueue queue = queuesAwaitingHolders.poll(); queue != null; queue = queuesAwaitingHolders.poll()) {
-            for (Object holder : queue.awaitedHolders().all()) {
-                ConnectionId connection = (ConnectionId) holder;
-                // One that is back, but has not yet said all that it has, must be awaited after the next restart, too.
-                if (!connections.isAttached(connection, queue)) {
-                    LOGGER.info(
-                            "consumer not seen again since the restart: client={} queue={}", connection, queue.name());
-                    service.state().effects().consumersDetached(connection, queue.number());
-                    queue.withhold(0, service.state().effects().lastPosition());
-                }
-                queue.awaitedHolders().remove(connection);
-            }
-        }
-        loop.requestCycle();
     }
 
     /** A client has connected. Its frames go to the handler. */
@@ -444,7 +415,7 @@ public final class BrokerCore {
 
     /** A little of the work that nobody waits for. */
     private void keepUp() {
-        if (!service.settings().isDurable() || isAwaitingHolders()) {
+        if (!service.settings().isDurable() || formerHolders.areAwaited()) {
             return;
         }
         log.endCycle();
@@ -454,15 +425,6 @@ public final class BrokerCore {
             isUpkeepScheduled = true;
             loop.schedule(UPKEEP_PAUSE_MS, () -> isUpkeepScheduled = false);
         }
-    }
-
-    /** Until all former consumers are back or given up, the oldest of the log may be all that tells of them. */
-    private boolean isAwaitingHolders() {
-        while (!queuesAwaitingHolders.isEmpty()
-                && queuesAwaitingHolders.peek().awaitedHolders().isEmpty()) {
-            queuesAwaitingHolders.remove();
-        }
-        return !queuesAwaitingHolders.isEmpty();
     }
 
     /** How many requests have failed with an internal error without stopping the broker. Each is a bug. */

@@ -1,0 +1,61 @@
+package io.epona.broker.core;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.session.Connections;
+import io.epona.broker.session.Service;
+import io.epona.broker.store.ConnectionId;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections that may still hold messages from before a restart; their queues wait for them a while. Event loop only. */
+final class FormerHolders {
+    private static final Logger LOGGER = LoggerFactory.getLogger(FormerHolders.class);
+
+    private final Service service;
+    private final Connections connections;
+    private final Queue<MessageQueue> queues = new ArrayDeque<>();
+
+    FormerHolders(Service service, Connections connections) {
+        this.service = service;
+        this.connections = connections;
+    }
+
+    /** The broker begins to serve: waits for them until the grace period is over. */
+    void await() {
+        for (MessageQueue queue : service.state().destinations().durableQueues()) {
+            if (!queue.awaitedHolders().isEmpty()) {
+                queues.add(queue);
+            }
+        }
+        if (!queues.isEmpty()) {
+            service.loop().schedule(service.settings().resumeGraceMs(), this::giveUp);
+        }
+    }
+
+    private void giveUp() {
+        for (MessageQueue queue = queues.poll(); queue != null; queue = queues.poll()) {
+            for (Object holder : queue.awaitedHolders().all()) {
+                ConnectionId connection = (ConnectionId) holder;
+                // One that is back, but has not yet said all that it has, must be awaited after the next restart, too.
+                if (!connections.isAttached(connection, queue)) {
+                    LOGGER.info(
+                            "consumer not seen again since the restart: client={} queue={}", connection, queue.name());
+                    service.state().effects().consumersDetached(connection, queue.number());
+                    queue.withhold(0, service.state().effects().lastPosition());
+                }
+                queue.awaitedHolders().remove(connection);
+            }
+        }
+        service.loop().requestCycle();
+    }
+
+    /** Until all former consumers are back or given up, the oldest of the log may be all that tells of them. */
+    boolean areAwaited() {
+        while (!queues.isEmpty() && queues.peek().awaitedHolders().isEmpty()) {
+            queues.remove();
+        }
+        return !queues.isEmpty();
+    }
+}
