@@ -18,11 +18,14 @@ final class AdministrationFrames {
             + DestinationsListedEncoder.RowsEncoder.nameHeaderLength()
             + DestinationsListedEncoder.RowsEncoder.clientIdHeaderLength();
 
+    /** The row that reaches it is the last of its page. */
+    private static final int PAGE_LENGTH = 1024 * 1024;
+
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
     /** @param rows one more than the limit if there are more */
     void listed(Peer peer, long request, List<DestinationListing.Row> rows, int limit) {
-        int count = Math.min(rows.size(), Math.min(DestinationListing.MAX_ROWS, Math.max(1, limit)));
+        int count = fitting(rows, Math.min(rows.size(), Math.min(DestinationListing.MAX_ROWS, Math.max(1, limit))));
         MutableDirectBuffer buffer = peer.begin(HEADER
                 + DestinationsListedEncoder.BLOCK_LENGTH
                 + DestinationsListedEncoder.RowsEncoder.HEADER_SIZE
@@ -49,6 +52,15 @@ final class AdministrationFrames {
         }
         addProperties(listed, rows.subList(0, count));
         peer.end(HEADER + listed.encodedLength());
+    }
+
+    private static int fitting(List<DestinationListing.Row> rows, int limit) {
+        int count = 0;
+        for (int length = 0; count < limit && length < PAGE_LENGTH; count++) {
+            List<DestinationListing.Row> row = rows.subList(count, count + 1);
+            length += rowsLength(row) + propertiesLength(row);
+        }
+        return count;
     }
 
     private static int rowsLength(List<DestinationListing.Row> rows) {

@@ -16,6 +16,8 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.CreateScheduleDecoder;
 import io.epona.protocol.wire.DeleteScheduleDecoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -127,6 +129,9 @@ public final class ScheduleRequests implements RequestHandler {
     }
 
     private static CronLine parse(String cron, String zone) throws RefusedException {
+        if (Utf8.encode(cron).length > Protocol.MAX_TEXT_LENGTH) {
+            throw refused("cron line is too long: limit=" + Protocol.MAX_TEXT_LENGTH);
+        }
         try {
             return CronLine.parse(cron, ZoneId.of(zone));
         } catch (DateTimeException e) {

@@ -178,7 +178,7 @@ public final class Destinations implements Recorded {
 
     public DurableSubscription createSubscription(SubscriptionKey key, Terms terms) throws RefusedException {
         DestinationName.check(key.name());
-        terms.topic().checkRoom();
+        topics.checkRoom(terms.topic());
         DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, terms, 0);
         record(subscription, effects);
         return subscription;

@@ -1,9 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RefusedException;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.NamePattern;
-import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -112,17 +110,19 @@ public final class Topic {
         admissions.remove(subscription);
     }
 
-    /** Refuses one durable subscription too many to it or, if it is a pattern, to a topic that it stands for. */
-    void checkRoom() throws RefusedException {
-        int count = subscriptions.size();
-        for (Topic topic : matching) {
-            count = Math.max(count, topic.subscriptions.size());
-        }
-        if (count >= MAX_SUBSCRIPTIONS) {
-            throw new RefusedException(
-                    ErrorCode.RESOURCES_EXHAUSTED,
-                    "topic has too many subscriptions: topic=" + name + " limit=" + MAX_SUBSCRIPTIONS);
-        }
+    /** Whether this pattern and another one may stand for the same name. */
+    boolean overlaps(Topic other) {
+        return pattern.overlaps(other.name);
+    }
+
+    /** Whether it or, if it is a pattern, a topic that it stands for has as many durable subscriptions as it may. */
+    boolean isFull() {
+        return subscriptions.size() >= MAX_SUBSCRIPTIONS
+                        && subscriptions.stream()
+                                        .filter(MessageQueue::isDurable)
+                                        .count()
+                                >= MAX_SUBSCRIPTIONS
+                || matching.stream().anyMatch(Topic::isFull);
     }
 
     /** Those to this name itself, and not to patterns. */

@@ -1,6 +1,8 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.agent.RefusedException;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,6 +41,30 @@ final class Topics {
         plain.remove(topic);
         patterns.remove(topic);
         patterns.forEach(pattern -> pattern.leave(topic));
+    }
+
+    /** Rejects one durable subscription too many, also for a topic that is created later. */
+    void checkRoom(Topic topic) throws RefusedException {
+        if (topic.isFull() || topic.isPattern() && arePatternsFull(topic)) {
+            throw new RefusedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "topic has too many subscriptions: topic=" + topic.name() + " limit=" + Topic.MAX_SUBSCRIPTIONS);
+        }
+    }
+
+    /** A new topic gets the subscriptions of all patterns that match it, and nothing can be rejected then. */
+    private boolean arePatternsFull(Topic pattern) {
+        int total = 0;
+        for (Topic each : patterns) {
+            total += each.ownSubscriptions().size();
+        }
+        return total >= Topic.MAX_SUBSCRIPTIONS
+                && patterns.stream()
+                                .filter(pattern::overlaps)
+                                .flatMap(each -> each.ownSubscriptions().stream())
+                                .filter(MessageQueue::isDurable)
+                                .count()
+                        >= Topic.MAX_SUBSCRIPTIONS;
     }
 
     /** The subscriptions to a topic, without those to patterns that it matches. */

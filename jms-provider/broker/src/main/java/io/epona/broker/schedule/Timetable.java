@@ -221,6 +221,8 @@ public final class Timetable {
     }
 
     private void send(Schedule schedule, Target target, long dueMs, long nowMs) throws RefusedException {
+        // Earlier versions stored schedules without this check.
+        ScheduleSize.check(schedule.properties(), schedule.body());
         StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);
         throttle.checkRoomFor(encoded, target.queues().size());
         boolean isRecorded =

@@ -10,7 +10,6 @@ import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchesListedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import javax.transaction.xa.Xid;
 import org.agrona.MutableDirectBuffer;
@@ -18,7 +17,9 @@ import org.agrona.MutableDirectBuffer;
 /** Encodes what the broker says of branches. */
 final class BranchFrames {
     private static final int HEADER = Protocol.HEADER_LENGTH;
-    private static final int MAX_TEXT_LENGTH = 1024;
+    private static final int EMPTY_LIST_LENGTH =
+            HEADER + BranchesListedEncoder.BLOCK_LENGTH + BranchesListedEncoder.BranchesEncoder.HEADER_SIZE;
+    private static final byte[] NOTHING = {};
     private static final int LENGTH_FIELDS = BranchesListedEncoder.BranchesEncoder.globalIdHeaderLength()
             + BranchesListedEncoder.BranchesEncoder.qualifierHeaderLength()
             + BranchesListedEncoder.BranchesEncoder.clientIdHeaderLength();
@@ -36,8 +37,7 @@ final class BranchFrames {
     record Listed(BranchXid xid, BranchState state, Branch branch, long completedMs) {}
 
     void answer(Peer peer, long request, long session, BranchAnswer answer) {
-        byte[] encoded = answer.text().getBytes(StandardCharsets.UTF_8);
-        byte[] text = encoded.length <= MAX_TEXT_LENGTH ? encoded : Arrays.copyOf(encoded, MAX_TEXT_LENGTH);
+        byte[] text = OutgoingFrames.text(answer.text());
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + BranchAnsweredEncoder.BLOCK_LENGTH + BranchAnsweredEncoder.textHeaderLength() + text.length);
         answered.wrapAndApplyHeader(buffer, peer.offset(), header)
@@ -48,33 +48,41 @@ final class BranchFrames {
         peer.end(HEADER + answered.encodedLength());
     }
 
+    /** Recovery needs every branch but no client id, so the ids that do not fit the frame are left empty. */
     void list(Peer peer, long request, long session, List<Listed> branches) {
-        int length = HEADER + BranchesListedEncoder.BLOCK_LENGTH + BranchesListedEncoder.BranchesEncoder.HEADER_SIZE;
+        int length = EMPTY_LIST_LENGTH + branches.size() * LISTED_LENGTH;
+        int namedCount = 0;
         for (Listed each : branches) {
-            length += LISTED_LENGTH + clientId(each).length;
+            int idLength = clientId(each).length;
+            if (length + idLength > Protocol.MAX_FRAME_LENGTH) {
+                break;
+            }
+            length += idLength;
+            namedCount++;
         }
         MutableDirectBuffer buffer = peer.begin(length);
         BranchesListedEncoder.BranchesEncoder group = listed.wrapAndApplyHeader(buffer, peer.offset(), header)
                 .request(request)
                 .session(session)
                 .branchesCount(branches.size());
-        for (Listed each : branches) {
-            put(group.next(), each);
+        for (int i = 0; i < branches.size(); i++) {
+            Listed each = branches.get(i);
+            put(group.next(), each, i < namedCount ? clientId(each) : NOTHING);
         }
         peer.end(HEADER + listed.encodedLength());
     }
 
     private static byte[] clientId(Listed listed) {
         return listed.branch() == null
-                ? new byte[0]
+                ? NOTHING
                 : listed.branch().origin().clientId().getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void put(BranchesListedEncoder.BranchesEncoder group, Listed each) {
+    private static void put(BranchesListedEncoder.BranchesEncoder group, Listed each, byte[] clientId) {
         Branch branch = each.branch();
         byte[] globalId = each.xid().getGlobalTransactionId();
         byte[] qualifier = each.xid().getBranchQualifier();
-        byte[] clientId = clientId(each);
+
         group.state(each.state())
                 .startedMs(branch == null ? 0 : branch.origin().startedMs())
                 .preparedMs(branch == null ? each.completedMs() : branch.preparedMs())

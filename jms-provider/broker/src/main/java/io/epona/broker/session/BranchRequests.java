@@ -27,12 +27,17 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decodes what a client says about branches, has it done, and answers. */
 public final class BranchRequests implements RequestHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(BranchRequests.class);
+
     /** Nobody waits for the answer. */
     private static final long NO_REQUEST = 0;
 
@@ -228,7 +233,13 @@ public final class BranchRequests implements RequestHandler {
                     : BranchState.HEURISTICALLY_ROLLED_BACK;
             listed.add(new BranchFrames.Listed(xid, state, null, entry.completedMs()));
         });
-        return listed.size() <= Protocol.MAX_GROUP_COUNT ? listed : listed.subList(0, Protocol.MAX_GROUP_COUNT);
+        if (listed.size() <= Protocol.MAX_GROUP_COUNT) {
+            return listed;
+        }
+        LOGGER.warn("list of branches is truncated: count={} limit={}", listed.size(), Protocol.MAX_GROUP_COUNT);
+        // Branches in doubt first: once they are completed, the next recovery scan finds the others.
+        listed.sort(Comparator.comparing(each -> each.state() != BranchState.PREPARED));
+        return listed.subList(0, Protocol.MAX_GROUP_COUNT);
     }
 
     private static BranchState stateOf(Branch branch) {

@@ -6,6 +6,7 @@ import io.epona.broker.queue.EntryGroup;
 import io.epona.broker.queue.QueueWalk;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.AuthenticatedEncoder;
 import io.epona.protocol.wire.BrowseAnsweredEncoder;
@@ -24,7 +25,6 @@ import io.epona.protocol.wire.SendRejectedEncoder;
 import io.epona.protocol.wire.SessionOpenedEncoder;
 import io.epona.protocol.wire.WelcomeEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongArrayList;
@@ -276,8 +276,8 @@ public final class OutgoingFrames {
         peer.end(HEADER + acknowledgeConfirmed.encodedLength());
     }
 
-    private static byte[] text(String text) {
-        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-        return encoded.length <= MAX_TEXT_LENGTH ? encoded : Arrays.copyOf(encoded, MAX_TEXT_LENGTH);
+    /** Encodes a reason, which may quote input of any length. */
+    static byte[] text(String text) {
+        return Utf8.truncate(text, MAX_TEXT_LENGTH).getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -14,6 +14,8 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.selector.Selector;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -55,6 +57,12 @@ final class VolatileSubscriptions {
     VolatileSubscription share(SubscriptionKey key, Topic topic, Selector selector, long from) throws RefusedException {
         VolatileSubscription known = shared.get(key);
         if (known == null) {
+            // Dead letters carry the name, and must still fit a frame.
+            if (Utf8.encode(key.name()).length > Protocol.MAX_NAME_LENGTH) {
+                throw new RefusedException(
+                        ErrorCode.INVALID_DESTINATION,
+                        "subscription name is too long: limit=" + Protocol.MAX_NAME_LENGTH);
+            }
             PastMessages past = latecomers.find(topic, from);
             Terms terms = new Terms(topic, selector, true, false);
             QueueName name = QueueName.ofSubscription(topic.name(), key.clientId(), key.name());

@@ -1,6 +1,7 @@
 package io.epona.broker.settings;
 
 import io.epona.broker.settings.DestinationLimits.AtLimit;
+import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -88,7 +89,10 @@ public record DestinationProperties(SortedMap<String, String> values) {
         }
 
         static Key names() {
-            return new Key("names of properties with commas between them", Tracking::areNames);
+            return new Key(
+                    "names of properties with commas between them",
+                    text -> text.getBytes(StandardCharsets.UTF_8).length <= Protocol.MAX_TEXT_LENGTH
+                            && Tracking.areNames(text));
         }
 
         static Key text() {

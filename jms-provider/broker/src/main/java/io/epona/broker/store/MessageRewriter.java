@@ -196,6 +196,8 @@ public final class MessageRewriter {
         if (encoded.length == 0) {
             return values;
         }
+        // A length of 65,535 can be decoded, but not encoded again.
+        int nameLimit = Math.min(encoded.length, Protocol.MAX_TEXT_LENGTH + 1);
         try {
             NioBuffer buffer = new NioBuffer();
             buffer.wrap(encoded);
@@ -203,7 +205,7 @@ public final class MessageRewriter {
             for (ValuesDecoder.EntriesDecoder entry : decoder.entries()) {
                 ValueKind kind = ValueKind.get(entry.kindRaw());
                 long bits = entry.bits();
-                byte[] name = new byte[Objects.checkIndex(entry.nameLength(), encoded.length)];
+                byte[] name = new byte[Objects.checkIndex(entry.nameLength(), nameLimit)];
                 entry.getName(name, 0, name.length);
                 byte[] content = new byte[Objects.checkIndex(entry.contentLength(), encoded.length)];
                 entry.getContent(content, 0, content.length);

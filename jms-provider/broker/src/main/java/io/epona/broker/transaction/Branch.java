@@ -4,6 +4,7 @@ import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.delivery.Returns;
 import io.epona.broker.store.BranchEffects.Origin;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.Protocol;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -95,6 +96,11 @@ public final class Branch {
             timer.cancel();
             timer = null;
         }
+    }
+
+    /** Whether the record of its prepare could name this session, too. */
+    boolean hasRoomFor(BranchMember session) {
+        return producers.size() < Protocol.MAX_GROUP_COUNT || involves(session.producerId());
     }
 
     /** A session works on it from now on. */

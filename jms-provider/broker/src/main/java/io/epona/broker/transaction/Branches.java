@@ -9,6 +9,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.BranchEffects;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import javax.transaction.xa.XAException;
@@ -126,6 +127,9 @@ public final class Branches {
     }
 
     private void enter(BranchMember session, Start start, Branch branch) {
+        if (branch.is(Branch.State.ACTIVE) && !branch.hasRoomFor(session)) {
+            rollBack(branch, XAException.XA_RBOTHER, "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT);
+        }
         Branch.Part part = part(session, start.part());
         boolean isRepetition = !branch.is(Branch.State.ACTIVE) || branch.hasPart(part);
         if (!isRepetition) {

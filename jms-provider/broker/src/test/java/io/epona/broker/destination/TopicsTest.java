@@ -3,7 +3,9 @@ package io.epona.broker.destination;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.broker.agent.RefusedException;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.selector.Selector;
 import java.util.List;
@@ -69,6 +71,22 @@ class TopicsTest {
 
         assertEquals(List.of(subscription), gone.subscriptions(), "what is gone hears of nothing");
         assertEquals(List.of(subscription, later), topic("a.b").subscriptions());
+    }
+
+    @Test
+    void shouldLimitTheSubscriptionsOfPatternsThatALaterTopicMayMatchTogether() throws Exception {
+        Topic first = topic("a.*");
+        Topic second = topic("*.b");
+        MessageQueue subscription = subscribe(first, Admission.ALL);
+        for (int i = 2; i < Topic.MAX_SUBSCRIPTIONS; i++) {
+            (i % 2 == 0 ? first : second).add(subscription, Admission.ALL);
+        }
+        topics.checkRoom(second);
+        subscribe(second, Admission.ALL);
+
+        assertThrows(RefusedException.class, () -> topics.checkRoom(first));
+        assertThrows(RefusedException.class, () -> topics.checkRoom(topic("a.b")));
+        topics.checkRoom(topic("other.c.*"));
     }
 
     @Test

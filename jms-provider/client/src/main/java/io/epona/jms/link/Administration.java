@@ -1,5 +1,6 @@
 package io.epona.jms.link;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.receive.SessionLink;
 import io.epona.jms.receive.Source;
@@ -10,9 +11,11 @@ import io.epona.jms.session.SessionRequests;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DestinationsListedDecoder;
 import io.epona.protocol.wire.InspectedDecoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.MessagesHandledDecoder;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -24,6 +27,8 @@ import java.util.function.IntFunction;
 
 /** What an administrator asks of a broker. Any thread; methods that block say so and take the lock themselves. */
 public final class Administration {
+    private static final int QUOTED_LENGTH = 100;
+
     private final SessionMonitor monitor;
     private final SessionRequests requests;
     private final SessionLink link;
@@ -264,7 +269,30 @@ public final class Administration {
         ask(number -> AdminFrames.seek(number, clientId, subscription, position), "seek subscription=" + subscription);
     }
 
+    /**
+     * Encodes a request once on trial. One that cannot be encoded, or that the broker would not read, must never become an open
+     * request: it would fail again on each reconnect.
+     */
+    private static void requireEncodable(Frame frame, String what) throws JMSException {
+        String problem;
+        try {
+            int length = frame.encoding().encode(NioBuffer.allocate(frame.maxLength()), 0, new MessageHeaderEncoder());
+            if (length <= Protocol.MAX_FRAME_LENGTH) {
+                return;
+            }
+            problem = "length=" + length + " limit=" + Protocol.MAX_FRAME_LENGTH;
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            // The generated encoders throw these for a text or a group that exceeds its field.
+            problem = "limit=" + Protocol.MAX_TEXT_LENGTH + " reason=" + e.getMessage();
+        }
+        throw JmsErrors.of(
+                ErrorCode.FRAME_TOO_LONG,
+                "request or one of its fields is too long: " + problem + " request="
+                        + Utf8.truncate(what, QUOTED_LENGTH));
+    }
+
     private Object ask(IntFunction<Frame> frame, String what) throws JMSException {
+        requireEncodable(frame.apply(0), what);
         monitor.lock();
         try {
             SessionRequests.Request request = requests.ask(frame, what);

@@ -3,6 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.session.Frame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AuthenticateEncoder;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
@@ -15,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 final class LinkFrames {
     /** No fixed part of a frame, with the lengths of its texts, is longer. */
     private static final int FIXED_LENGTH = 128;
+
+    private static final int MAX_REASON_LENGTH = 1024;
 
     private LinkFrames() {}
 
@@ -51,8 +54,9 @@ final class LinkFrames {
         });
     }
 
-    static Frame disconnect(ErrorCode code, String reason) {
-        return new Frame(FIXED_LENGTH + 4 * reason.length(), (buffer, offset, header) -> {
+    static Frame disconnect(ErrorCode code, String fullReason) {
+        String reason = Utf8.truncate(fullReason, MAX_REASON_LENGTH);
+        return new Frame(FIXED_LENGTH + MAX_REASON_LENGTH, (buffer, offset, header) -> {
             DisconnectEncoder disconnect = new DisconnectEncoder().wrapAndApplyHeader(buffer, offset, header);
             disconnect.code(code == null ? 0 : code.number()).reason(reason);
             return Protocol.HEADER_LENGTH + disconnect.encodedLength();

@@ -12,6 +12,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class Utf8Test {
+    @Test
+    void shouldTruncateBetweenCodePoints() {
+        String text = "a\u00e4\u20ac\ud83d\udc0e";
+        int[] charsByLimit = {0, 1, 1, 2, 2, 2, 3, 3, 3, 3, 5, 5};
+        for (int limit = 0; limit < charsByLimit.length; limit++) {
+            assertEquals(text.substring(0, charsByLimit[limit]), Utf8.truncate(text, limit));
+        }
+    }
+
     private static final char[] CHARACTERS = {
         'a', '\u00e4', '\u20ac', '\uFFFD', '?', '\uD83D', '\uDC0E', '\uDBFF', '\uD800'
     };
