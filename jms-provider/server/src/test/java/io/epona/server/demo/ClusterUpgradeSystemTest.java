@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.store.EffectsFormat;
 import io.epona.cluster.AeronAgreement;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.jvm.QuickJvm;
 import io.epona.server.release.ReleasedData;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes in processes of their own start on the directories of a past release's cluster. */
 class ClusterUpgradeSystemTest {
     private static final int TIMEOUT_MS = 60_000;
+    private static final int POLL_INTERVAL_MS = 50;
 
     @TempDir
     private Path directory;
@@ -49,17 +53,22 @@ class ClusterUpgradeSystemTest {
 
             cluster.start(2);
 
-            assertTrue(Waiting.await(() -> hasActivation(cluster.directory(2)), TIMEOUT_MS), "version is activated");
+            awaitActivation(cluster.uri());
             String json = status(cluster.directory(leader), "--json").get(0);
             assertTrue(json.contains("\"effectsVersion\":" + EffectsFormat.SUPPORTED), json);
             assertEquals(4, json.split("\"supportedEffectsVersion\":" + EffectsFormat.SUPPORTED).length, json);
         }
     }
 
-    private static boolean hasActivation(Path data) {
-        return !CliRun.run("", "journal", "dump", data.toString(), "--type", "FormatActivated", "--json")
-                .out()
-                .isEmpty();
+    private static void awaitActivation(String uri) throws JMSException, InterruptedException {
+        AtomicLong version = new AtomicLong();
+        long startNs = System.nanoTime();
+        try (EponaAdmin admin = EponaAdmin.connect(uri)) {
+            do {
+                assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), "activation");
+                admin.forEachRow("status", "", row -> version.set((Long) row.get("effectsVersion")));
+            } while (!Waiting.await(() -> version.get() == EffectsFormat.SUPPORTED, POLL_INTERVAL_MS));
+        }
     }
 
     /** In a process of its own, since Aeron needs JVM flags. */
@@ -67,7 +76,9 @@ class ClusterUpgradeSystemTest {
         String[] arguments = Stream.concat(
                         Stream.of("cluster", "status", "--data", data.toString()), Stream.of(options))
                 .toArray(String[]::new);
-        try (CliProcess status = CliProcess.startJvm(AeronAgreement.JVM_FLAGS, EponaCli.class.getName(), arguments)) {
+        List<String> flags = Stream.concat(AeronAgreement.JVM_FLAGS.stream(), QuickJvm.options().stream())
+                .toList();
+        try (CliProcess status = CliProcess.startJvm(flags, EponaCli.class.getName(), arguments)) {
             assertEquals(0, status.exitCode(), () -> status.out() + " " + status.err());
             return status.out();
         }
