@@ -357,7 +357,7 @@ final class JournalWriter implements Runnable {
                 head.segmentBase(),
                 endPosition,
                 pipeline.syncedPosition(),
-                clock.millis(),
+                head.segmentCreatedMs(),
                 head.segmentLength(),
                 SegmentHeader.NO_FORMER));
         segmentBase = head.segmentBase();

@@ -91,7 +91,8 @@ final class RecordAppender {
     }
 
     private WriteBuffer addBuffer(int length, long durablePosition) {
-        return hotTail.add(segmentBase, currentLength, appendPosition, length, durablePosition);
+        long createdMs = catalog.createdMs(catalog.count() - 1);
+        return hotTail.add(segmentBase, currentLength, createdMs, appendPosition, length, durablePosition);
     }
 
     private void roll(int recordLength) {

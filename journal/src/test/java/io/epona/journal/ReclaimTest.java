@@ -80,6 +80,22 @@ class ReclaimTest {
     }
 
     @Test
+    void shouldKeepTheCreationTimeOfASegmentThroughARestart() throws Exception {
+        AtomicLong nowMs = new AtomicLong();
+        JournalConfig config = TestJournal.config()
+                .clock(() -> Instant.ofEpochMilli(nowMs.incrementAndGet()))
+                .build();
+        JournalSegment before;
+        try (TestJournal test = TestJournal.open(disk, config)) {
+            appendSegments(test, 2);
+            before = test.journal().segment(SEGMENT_LENGTH);
+        }
+        try (TestJournal test = TestJournal.open(disk, config)) {
+            assertEquals(before, test.journal().segment(SEGMENT_LENGTH));
+        }
+    }
+
+    @Test
     void shouldTellWhenASegmentWasBegun() throws Exception {
         AtomicLong nowMs = new AtomicLong(1_000);
         JournalConfig config = TestJournal.config()

@@ -29,11 +29,16 @@ public final class HotTail {
 
     /** Adds an empty buffer for at least {@code minimumLength} bytes from a position, and ends the newest before. */
     public WriteBuffer add(
-            long segmentBase, int segmentLength, long position, int minimumLength, long durablePosition) {
+            long segmentBase,
+            int segmentLength,
+            long createdMs,
+            long position,
+            int minimumLength,
+            long durablePosition) {
         int length = Math.max(bufferLength, minimumLength);
         evict(length, durablePosition);
         WriteBuffer buffer = length == bufferLength && !spares.isEmpty() ? spares.pop() : new WriteBuffer(length);
-        buffer.reset(segmentBase, segmentLength, position);
+        buffer.reset(segmentBase, segmentLength, createdMs, position);
         if (count > 0) {
             newest().linkTo(buffer);
         }

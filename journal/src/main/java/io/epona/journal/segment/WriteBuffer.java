@@ -16,6 +16,7 @@ public final class WriteBuffer {
     private final NioBuffer view = new NioBuffer();
     private long segmentBase;
     private int segmentLength;
+    private long segmentCreatedMs;
     private long basePosition;
     private int used;
     private volatile WriteBuffer next;
@@ -27,9 +28,10 @@ public final class WriteBuffer {
     }
 
     /** Owner: makes the buffer an empty one of another stretch of the log. */
-    void reset(long newSegmentBase, int newSegmentLength, long newBasePosition) {
+    void reset(long newSegmentBase, int newSegmentLength, long newSegmentCreatedMs, long newBasePosition) {
         segmentBase = newSegmentBase;
         segmentLength = newSegmentLength;
+        segmentCreatedMs = newSegmentCreatedMs;
         basePosition = newBasePosition;
         used = 0;
         next = null;
@@ -54,6 +56,11 @@ public final class WriteBuffer {
 
     public int segmentLength() {
         return segmentLength;
+    }
+
+    /** When the owner began the segment; its header must carry the same time, which identifies it to indexes. */
+    public long segmentCreatedMs() {
+        return segmentCreatedMs;
     }
 
     public long basePosition() {
