@@ -15,8 +15,11 @@ public final class EntryTraits {
     private static final int DELIVERY_COUNT_SHIFT = 16;
     private static final int ONE_DELIVERY = 1 << DELIVERY_COUNT_SHIFT;
     private static final int STATE_MASK = 3;
-    /** What a record takes beside the message, about. */
-    private static final int RECORD_OVERHEAD = 80;
+    /** What a record takes beside the message and its list of queues, about. */
+    private static final int RECORD_OVERHEAD = 64;
+
+    /** What each queue takes in that list once compaction has copied the record, rounded up. */
+    private static final int QUEUE_OVERHEAD = 16;
 
     private EntryTraits() {}
 
@@ -50,7 +53,7 @@ public final class EntryTraits {
 
     /** An entry's estimated share of the message's record. It decides when to compact, never what may be dropped. */
     public static int share(int messageLength, int traits) {
-        return (messageLength + RECORD_OVERHEAD - 1) / shares(traits) + 1;
+        return (messageLength + RECORD_OVERHEAD) / shares(traits) + QUEUE_OVERHEAD;
     }
 
     static int countDelivery(int traits) {

@@ -20,9 +20,16 @@ import org.agrona.DirectBuffer;
 
 /** The schedules that there are, as the journal says. Event loop only. */
 public final class Schedules implements Recorded {
+    /** What a record takes beside body and properties, about. */
+    private static final int RECORD_OVERHEAD = 256;
+    /** So many bytes count as one record against the limit of a compaction step. */
+    private static final int LENGTH_AS_ONE = 1024;
+
     private final TreeMap<String, Schedule> byName = new TreeMap<>();
     /** Where the journal last speaks of each, by its name. */
     private final Map<String, Long> recordedAt = new HashMap<>();
+
+    private long recordedLength;
 
     /** In the order of their names. */
     public Collection<Schedule> all() {
@@ -48,7 +55,8 @@ public final class Schedules implements Recorded {
     }
 
     private void put(Schedule schedule, long position) {
-        byName.put(schedule.name(), schedule);
+        Schedule former = byName.put(schedule.name(), schedule);
+        recordedLength += length(schedule) - (former == null ? 0 : length(former));
         recordedAt.put(schedule.name(), position);
     }
 
@@ -61,6 +69,20 @@ public final class Schedules implements Recorded {
     private void remove(long number) {
         byName.values().removeIf(each -> each.number() == number);
         recordedAt.keySet().retainAll(byName.keySet());
+        recordedLength = byName.values().stream().mapToLong(Schedules::length).sum();
+    }
+
+    private static long length(Schedule schedule) {
+        long length = RECORD_OVERHEAD + schedule.body().length();
+        for (Map.Entry<String, String> property : schedule.properties().entrySet()) {
+            length += property.getKey().length() + property.getValue().length();
+        }
+        return length;
+    }
+
+    @Override
+    public long recordedLength() {
+        return recordedLength;
     }
 
     /**
@@ -133,8 +155,13 @@ public final class Schedules implements Recorded {
 
     @Override
     public boolean recordAgain(long position, EffectWriter effects, int limit) {
+        long left = limit;
         for (Schedule schedule : byName.values()) {
             if (recordedAt.get(schedule.name()) < position) {
+                if (left <= 0) {
+                    return false;
+                }
+                left -= 1 + length(schedule) / LENGTH_AS_ONE;
                 new ScheduleEffects(effects).created(fields(schedule), true);
                 recordedAt.put(schedule.name(), effects.lastPosition());
             }
