@@ -253,4 +253,8 @@
     <sbe:message name="FormatActivated" id="51" sinceVersion="7">
         <field name="effectsVersion" id="1" type="uint16" />
     </sbe:message>
+    <!-- The segments that end at or before this position were dropped on purpose. Each node of a cluster writes its own. -->
+    <sbe:message name="SegmentsDropped" id="55" sinceVersion="7">
+        <field name="position" id="1" type="int64" />
+    </sbe:message>
 </sbe:messageSchema>

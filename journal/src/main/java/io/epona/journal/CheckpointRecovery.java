@@ -3,6 +3,7 @@ package io.epona.journal;
 import io.epona.journal.disk.Disk;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.timing.ReadingProgress;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -21,6 +22,8 @@ final class CheckpointRecovery {
     private final RecoveryHandler handler;
     private boolean isUnusable;
     private long startPosition;
+    /** A checkpoint gets its name only once the log is synced this far. */
+    private long syncedPosition;
 
     CheckpointRecovery(Disk disk, List<SegmentHeader> segments, RecoveryHandler handler) {
         this.disk = disk;
@@ -44,11 +47,42 @@ final class CheckpointRecovery {
     }
 
     /**
-     * Hands over the checkpoint and the records that follow.
+     * Hands over the checkpoint and the records that follow, or all records if no checkpoint fits. Changes nothing.
      *
-     * @return the scan that handed them over, or null if all records are to be handed over instead
+     * @return the scan that handed them over
      */
-    LogScan run() throws IOException, JournalCorruptException {
+    LogScan read() throws IOException, JournalCorruptException {
+        LogScan scan = run();
+        if (scan == null) {
+            scan = readAll();
+        }
+        if (scan.endPosition() < syncedPosition) {
+            SegmentHeader last = segments.get(scan.endSegment());
+            throw new JournalCorruptException(
+                    "end of the log is missing: checkpointEndPosition=" + syncedPosition
+                            + " remedy=\"restore the newest segments, or accept the loss and delete "
+                            + CheckpointFormat.FILE + "\"",
+                    last.fileName(),
+                    scan.endPosition() - last.basePosition(),
+                    scan.endPosition());
+        }
+        handler.onEnd(JournalSegment.of(oldest()));
+        return scan;
+    }
+
+    private LogScan readAll() throws IOException, JournalCorruptException {
+        long end = segments.get(segments.size() - 1).nextBasePosition();
+        ReadingProgress progress = new ReadingProgress(disk, oldest().basePosition(), end);
+        LogScan scan = new LogScan(disk, segments, view -> {
+            handler.onRecord(view);
+            progress.reach(view.position());
+        });
+        scan.run();
+        return scan;
+    }
+
+    /** @return null if all records are to be handed over instead */
+    private LogScan run() throws IOException, JournalCorruptException {
         try (CheckpointFile file = open()) {
             return file == null || !isForThisLog(file) ? null : runFrom(file);
         }
@@ -71,6 +105,9 @@ final class CheckpointRecovery {
             return false;
         }
         CheckpointFormat.Header header = file.header();
+        if (header.journalId() == oldest().journalId()) {
+            syncedPosition = header.endPosition();
+        }
         boolean isOutdated =
                 header.journalId() != oldest().journalId() || header.startPosition() < oldest().firstRecordPosition();
         if (isOutdated) {
@@ -90,7 +127,7 @@ final class CheckpointRecovery {
     }
 
     private void refuse(String reason) {
-        LOGGER.warn("checkpoint is set aside: directory={} reason={}", disk, reason);
+        LOGGER.warn("checkpoint is not used: directory={} reason={}", disk, reason);
         isUnusable = true;
     }
 

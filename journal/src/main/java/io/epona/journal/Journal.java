@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  * <p>A failed write or sync is final: {@link DurabilityListener#onFailed} is told once, every later append throws
  * {@link JournalFailedException}, and the durable position never moves again.
  */
-public interface Journal extends AutoCloseable {
+public interface Journal extends JournalSegment.References, AutoCloseable {
     /**
      * Starts a record at the tail. The caller writes exactly {@code length} bytes at {@link #claimOffset()} of the
      * returned buffer and then calls {@link #commit} before anything else. Never blocks.
@@ -59,9 +59,6 @@ public interface Journal extends AutoCloseable {
      */
     boolean flushHere(DurabilityLevel level);
 
-    /** End of what has been appended: every record so far lies before this position, every later one at or after it. */
-    long appendPosition();
-
     /** All records before this position have reached the level that they were flushed with. Any thread. */
     long durablePosition();
 
@@ -96,54 +93,14 @@ public interface Journal extends AutoCloseable {
      */
     void read(long position, RecordView view);
 
-    /**
-     * Adds a reference to a record. The journal counts references per segment, and drops only a segment whose count is 0.
-     *
-     * @param position of a record in the log
-     * @param length estimate of the bytes that this reference keeps alive, the same when it is released; it only helps the
-     *     owner decide when to compact
-     * @throws IllegalArgumentException if the position lies in no segment
-     */
-    default void retain(long position, int length) {
-        addReferences(position, 1, length);
-    }
-
-    /**
-     * Takes back one {@link #retain}.
-     *
-     * @throws IllegalStateException if the segment has no reference; nothing is changed then
-     */
-    default void release(long position, int length) {
-        addReferences(position, -1, -length);
-    }
-
-    /** Several {@link #retain} calls for records of one segment at once or, with negative values, {@link #release} calls. */
-    void addReferences(long position, int count, long length);
-
-    /** The exact number of references to the segment that a position lies in. */
-    long referenceCount(long position);
-
-    /** The sum of the estimated lengths of all references. */
-    long liveLength();
-
     /** From the start of the oldest segment to the append position. */
     long logLength();
 
     /** Length of the segments made from now on; a record that is longer gets one that holds it. */
     int segmentLength();
 
-    /** Where the oldest segment starts. */
-    long oldestPosition();
-
     /** Where the oldest segment ends and the next starts; {@link #oldestPosition()} if it is the newest as well. */
     long oldestEndPosition();
-
-    /**
-     * The segment that a position lies in, and when it was begun.
-     *
-     * @throws IllegalArgumentException if it lies in none
-     */
-    JournalSegment segment(long position);
 
     /**
      * The records of a segment, for another thread to read; of the newest, those that are synced.

@@ -12,7 +12,7 @@ public final class JournalCorruptException extends JournalOpenException {
     private final long position;
 
     /** @param reason constant text, key=value pairs may follow */
-    JournalCorruptException(String reason, String file, long offset, long position) {
+    public JournalCorruptException(String reason, String file, long offset, long position) {
         super("journal is corrupt: " + reason + " file=" + file + " offset=" + offset + " position=" + position);
         this.file = file;
         this.offset = offset;

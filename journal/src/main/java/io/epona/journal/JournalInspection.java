@@ -100,9 +100,7 @@ public final class JournalInspection {
 
     /** Oldest first, at least one. */
     public List<JournalSegment> segments() {
-        return segments.stream()
-                .map(s -> new JournalSegment(s.fileName(), s.basePosition(), s.segmentLength(), s.createdMs()))
-                .toList();
+        return segments.stream().map(JournalSegment::of).toList();
     }
 
     /** The newest file if it never became a segment; recovery would set it aside. */
@@ -148,6 +146,16 @@ public final class JournalInspection {
                 scan = scan(visitor);
             }
         }
+    }
+
+    /**
+     * Reads the journal as {@link SegmentJournal#open} does, but changes nothing.
+     *
+     * @return where the log ends
+     * @throws JournalCorruptException if opening it would
+     */
+    public long recover(RecoveryHandler handler) throws IOException, JournalCorruptException {
+        return new CheckpointRecovery(disk, segments, handler).read().endPosition();
     }
 
     private LogScan scan(JournalVisitor visitor) {

@@ -15,6 +15,56 @@ import java.io.IOException;
  * @param createdMs when it was begun, in milliseconds since 1970
  */
 public record JournalSegment(String file, long basePosition, int length, long createdMs) {
+    static JournalSegment of(SegmentHeader header) {
+        return new JournalSegment(header.fileName(), header.basePosition(), header.segmentLength(), header.createdMs());
+    }
+
+    /** The segments of a log and their reference counts: the part of a {@link Journal} that an offline audit needs, too. */
+    public interface References {
+        /** Where the oldest segment starts. */
+        long oldestPosition();
+
+        /** End of what has been appended: every record so far lies before this position, every later one at or after it. */
+        long appendPosition();
+
+        /**
+         * The segment that a position lies in, and when it was begun.
+         *
+         * @throws IllegalArgumentException if it lies in none
+         */
+        JournalSegment segment(long position);
+
+        /**
+         * Adds a reference to a record. The journal counts references per segment, and drops only a segment whose count is 0.
+         *
+         * @param position of a record in the log
+         * @param length estimate of the bytes that this reference keeps alive, the same when it is released; it only helps the
+         *     owner decide when to compact
+         * @throws IllegalArgumentException if the position lies in no segment
+         */
+        default void retain(long position, int length) {
+            addReferences(position, 1, length);
+        }
+
+        /**
+         * Takes back one {@link #retain}.
+         *
+         * @throws IllegalStateException if the segment has no reference; nothing is changed then
+         */
+        default void release(long position, int length) {
+            addReferences(position, -1, -length);
+        }
+
+        /** Several {@link #retain} calls for records of one segment at once or, with negative values, {@link #release} calls. */
+        void addReferences(long position, int count, long length);
+
+        /** The exact number of references to the segment that a position lies in. */
+        long referenceCount(long position);
+
+        /** The sum of the estimated lengths of all references. */
+        long liveLength();
+    }
+
     /**
      * The records that a segment had at a time, in order, the journal's own left out. The owner makes it,
      * one thread reads it, which may be another. The segment may be dropped meanwhile and its file be written over: that is an error

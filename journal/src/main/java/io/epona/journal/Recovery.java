@@ -8,7 +8,6 @@ import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SetAside;
 import io.epona.journal.segment.SparePool;
-import io.epona.journal.timing.ReadingProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -55,17 +54,7 @@ final class Recovery {
         }
         long startNs = System.nanoTime();
         CheckpointRecovery checkpoint = new CheckpointRecovery(disk, segments, handler);
-        LogScan scan = checkpoint.run();
-        if (scan == null) {
-            long start = segments.get(0).basePosition();
-            long end = segments.get(segments.size() - 1).nextBasePosition();
-            ReadingProgress progress = new ReadingProgress(disk, start, end);
-            scan = new LogScan(disk, segments, view -> {
-                handler.onRecord(view);
-                progress.reach(view.position());
-            });
-            scan.run();
-        }
+        LogScan scan = checkpoint.read();
         LOGGER.info(
                 "journal read: directory={} segments={} startPosition={} endPosition={} tookMs={}",
                 disk,

@@ -12,4 +12,13 @@ public interface RecoveryHandler extends RecordHandler {
     default boolean onCheckpoint(CheckpointReader reader) {
         return false;
     }
+
+    /**
+     * All records have been handed over, and no file has been changed yet. Only the handler can tell whether the segments
+     * before the oldest one were dropped or are missing.
+     *
+     * @param oldest the segment that the log starts with
+     * @throws JournalCorruptException to refuse the log
+     */
+    default void onEnd(JournalSegment oldest) throws JournalCorruptException {}
 }

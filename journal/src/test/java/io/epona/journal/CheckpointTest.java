@@ -253,7 +253,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldNotTrustOneThatTellsOfMoreThanTheLogHolds() throws Exception {
+    void shouldRefuseALogThatEndsBeforeItsCheckpoint() throws Exception {
         TestJournal test = writeJournal(10);
         SimulatedDisk lost = disk.copy();
         test.close();
@@ -263,8 +263,11 @@ class CheckpointTest {
                 content, (int) test.appended.get(2).position() - RecordFormat.BATCH_LENGTH, content.length, (byte) 0);
         lost.put(name, content);
 
-        assertFalse(recover(lost, true).wasOffered);
-        assertFalse(lost.list().contains(CheckpointFormat.FILE), "a log that grows again would seem to fit");
+        JournalCorruptException e = assertThrows(JournalCorruptException.class, () -> recover(lost, true));
+
+        assertTrue(e.getMessage().contains("end of the log is missing"), e::getMessage);
+        lost.delete(CheckpointFormat.FILE);
+        assertEquals(test.appended.subList(0, 2), recover(lost, true).records);
     }
 
     @Test

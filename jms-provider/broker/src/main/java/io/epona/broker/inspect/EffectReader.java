@@ -23,6 +23,7 @@ import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.LogStart;
 import io.epona.journal.RecordView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +52,7 @@ public final class EffectReader {
             Map.entry(MessageRelocatedDecoder.TEMPLATE_ID, "MessageRelocated"),
             Map.entry(NumbersGivenDecoder.TEMPLATE_ID, "NumbersGiven"),
             Map.entry(BatchAgreedDecoder.TEMPLATE_ID, "BatchAgreed"),
+            Map.entry(LogStart.TYPE, "SegmentsDropped"),
             Map.entry(FormatActivatedDecoder.TEMPLATE_ID, "FormatActivated"),
             Map.entry(ProducerAdvancedDecoder.TEMPLATE_ID, "ProducerAdvanced"),
             Map.entry(MessagesReturnedDecoder.TEMPLATE_ID, "MessagesReturned"),
@@ -136,16 +138,13 @@ public final class EffectReader {
                 var effect = new ConsumersDetachedDecoder().wrapAndApplyHeader(buffer, offset, header);
                 putConsumers(fields, effect.connectionIdHigh(), effect.connectionIdLow(), effect.queue());
             }
-            case NumbersGivenDecoder.TEMPLATE_ID -> {
-                var effect = new NumbersGivenDecoder().wrapAndApplyHeader(buffer, offset, header);
-                fields.put("lastMessage", effect.lastMessage());
-                fields.put("lastDestination", effect.lastDestination());
-            }
+            case NumbersGivenDecoder.TEMPLATE_ID -> describeNumbers(view, fields);
             case ProducerAdvancedDecoder.TEMPLATE_ID -> {
                 var effect = new ProducerAdvancedDecoder().wrapAndApplyHeader(buffer, offset, header);
                 putOrigin(fields, effect.producerId(), effect.sequence());
             }
             case BatchAgreedDecoder.TEMPLATE_ID -> describeAgreed(view, fields);
+            case LogStart.TYPE -> fields.put("droppedBefore", LogStart.read(view));
             case FormatActivatedDecoder.TEMPLATE_ID -> describeFormat(view, fields);
             default -> {
                 if (!branches.describe(view, fields) && !pending.describe(view, fields)) {
@@ -223,6 +222,12 @@ public final class EffectReader {
         fields.put("term", effect.term());
         fields.put("sequence", effect.sequence());
         fields.put("logPosition", effect.logPosition());
+    }
+
+    private void describeNumbers(RecordView view, Map<String, Object> fields) {
+        var effect = new NumbersGivenDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
+        fields.put("lastMessage", effect.lastMessage());
+        fields.put("lastDestination", effect.lastDestination());
     }
 
     private void describeFormat(RecordView view, Map<String, Object> fields) {

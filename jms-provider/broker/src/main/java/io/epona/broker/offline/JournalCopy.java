@@ -4,6 +4,7 @@ import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.inspect.ContentTally;
 import io.epona.broker.inspect.QueueTally;
 import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.LogStart;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
@@ -124,7 +125,8 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
 
     @Override
     public void onRecord(RecordView view) {
-        if (view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
+        // The copy has other positions, and starts at 0.
+        if (view.type() == LogStart.TYPE || view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
             return;
         }
         if (!isInGroup && view.timestampMs() != timestampMs) {

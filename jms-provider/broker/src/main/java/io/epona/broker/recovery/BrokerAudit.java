@@ -4,18 +4,18 @@ import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.StateAudit;
-import io.epona.journal.Journal;
+import io.epona.journal.JournalSegment.References;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Walks everything in the broker's state that holds references, for a {@link StateAudit}. */
 public final class BrokerAudit {
     private final BrokerState state;
-    private final Journal journal;
+    private final References journal;
     private final List<MessageQueue> nameless;
 
     /** @param nameless the queues that recovery found messages of, but no record that creates them */
-    public BrokerAudit(BrokerState state, Journal journal, List<MessageQueue> nameless) {
+    public BrokerAudit(BrokerState state, References journal, List<MessageQueue> nameless) {
         this.state = state;
         this.journal = journal;
         this.nameless = nameless;

@@ -17,6 +17,7 @@ import io.epona.broker.store.Recorded;
 import io.epona.broker.transaction.BranchStore;
 import io.epona.broker.transaction.LargeTransactions;
 import io.epona.journal.Journal;
+import io.epona.journal.JournalSegment.References;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
@@ -62,7 +63,12 @@ public record BrokerState(
     /** The journal is open and has been read: what the state refers to is kept there, and what changes it is written there. */
     public void open(Journal journal) {
         stores.effects().open(journal);
-        stores.references().open(journal);
+        retainAll(journal);
+    }
+
+    /** Counts the references of the recovered messages to the log. */
+    void retainAll(References log) {
+        stores.references().open(log);
         destinations.durableQueues().forEach(stores.references()::retainAll);
         large.retainAll();
     }

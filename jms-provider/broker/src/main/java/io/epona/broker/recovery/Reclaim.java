@@ -6,6 +6,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.LogReferences;
+import io.epona.broker.store.LogStart;
 import io.epona.broker.store.MessageRecord;
 import io.epona.broker.store.Recorded;
 import io.epona.broker.transaction.LargeTransaction;
@@ -74,6 +75,8 @@ public final class Reclaim implements EntryVisitor {
     private final IntArrayList targets = new IntArrayList();
     private final IntArrayList deliveryCounts = new IntArrayList();
     private final LongArrayList duesMs = new LongArrayList();
+
+    private final RewrittenState rewritten = new RewrittenState();
 
     private JournalCursor cursor;
     private ReclaimEvent event;
@@ -174,6 +177,7 @@ public final class Reclaim implements EntryVisitor {
         for (Recorded part : recorded) {
             saidLength += part.recordedLength();
         }
+        saidLength = Math.max(saidLength, rewritten.length());
         boolean isMuch = saidLength > journal.segmentLength() / FEW_WORDS;
         long spareLength = (isMuch ? 1L + SELDOM_SEGMENTS : 1L) * journal.segmentLength();
         long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + saidLength) + spareLength;
@@ -277,19 +281,22 @@ public final class Reclaim implements EntryVisitor {
         if (!hasRoomFor(state.branches().recordedLength())) {
             return false;
         }
-        for (Recorded part : recorded) {
-            if (!part.recordAgain(segmentEnd, effects, STATEMENT_LIMIT)) {
-                return false;
-            }
+        long start = journal.appendPosition();
+        boolean isDone = true;
+        for (int i = 0; i < recorded.size() && isDone; i++) {
+            isDone = recorded.get(i).recordAgain(segmentEnd, effects, STATEMENT_LIMIT);
         }
-        return true;
+        rewritten.add(start, journal.appendPosition());
+        return isDone;
     }
 
     private void drop() {
         effects.numbersGiven(
                 state.publisher().lastNumber(), state.destinations().lastNumber());
+        LogStart.write(journal, effects.format().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));
+        rewritten.forgetBefore(segmentEnd);
         cursor = null;
         if (event != null) {
             event.end(journal.logLength());

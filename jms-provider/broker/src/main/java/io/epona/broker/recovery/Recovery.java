@@ -36,10 +36,13 @@ import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.store.CheckpointSink;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.LogStart;
 import io.epona.broker.store.PackedEntries;
 import io.epona.broker.store.Producers;
 import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.journal.CheckpointReader;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
 import io.epona.protocol.ErrorCode;
@@ -91,6 +94,8 @@ public final class Recovery implements RecoveryHandler {
      */
     private final Int2ObjectHashMap<MessageQueue> nameless = new Int2ObjectHashMap<>();
 
+    private final LogStart logStart = new LogStart();
+
     private long checkpointPosition;
     private long checkpointLength;
 
@@ -126,6 +131,17 @@ public final class Recovery implements RecoveryHandler {
     @Override
     public void onRecord(RecordView view) {
         understand(view.type(), view.buffer(), view.offset(), view.position());
+        logStart.onRecord(view);
+    }
+
+    @Override
+    public void onEnd(JournalSegment oldest) throws JournalCorruptException {
+        LogStartCheck check = new LogStartCheck(oldest);
+        if (checkpointPosition == 0) {
+            check.requireStart(logStart.position(), nameless.values());
+        } else {
+            check.requireMessages(destinations.durableQueues());
+        }
     }
 
     /** Whatever is wrong with an effect, the operator hears which one it is, and the broker does not start without it. */
@@ -204,6 +220,7 @@ public final class Recovery implements RecoveryHandler {
     private void applyOther(int type, DirectBuffer buffer, int offset, long position) {
         // How far a node of a cluster has followed says nothing of the broker.
         boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
+                || type == LogStart.TYPE
                 || format.apply(type, buffer, offset, position)
                 || schedules.apply(type, buffer, offset, position)
                 || branches.apply(type, buffer, offset, position)

@@ -7,6 +7,8 @@ import io.epona.broker.store.EffectsFormat;
 import io.epona.journal.CheckpointBlock;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
 
@@ -75,6 +77,11 @@ final class Progress implements RecoveryHandler {
         } else {
             broker.onRecord(view);
         }
+    }
+
+    @Override
+    public void onEnd(JournalSegment oldest) throws JournalCorruptException {
+        broker.onEnd(oldest);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.epona.broker.replica;
 
 import io.epona.broker.store.JournalSink;
+import io.epona.broker.store.LogStart;
 import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.RecordView;
@@ -80,15 +81,22 @@ final class Standby {
             // Before the record is stored, so that the journal stays one that this release opens.
             UnsupportedFormatException.check(batch.version());
             progress.onVersion(batch.version());
+            if (batch.type() == LogStart.TYPE) {
+                // The leader's positions mean nothing in this node's log.
+                continue;
+            }
             MutableDirectBuffer record = files.claim(batch.type(), batch.version(), batch.length());
             record.putBytes(files.claimOffset(), batch.buffer(), batch.offset(), batch.length());
             files.read(files.commit(batch.endsGroup()), view);
             broker.onRecord(view);
         }
-        progress.complete(new JournalSink(files), place, logPosition);
-        files.flush(DurabilityLevel.OS);
         // The leader has copied what is needed of it to the end of the log.
         long unneeded = holders > 0 ? -1 : progress.marks().takeUpTo(batch.dropped());
+        if (unneeded >= 0) {
+            LogStart.write(files, progress.effectsVersion(), unneeded);
+        }
+        progress.complete(new JournalSink(files), place, logPosition);
+        files.flush(DurabilityLevel.OS);
         if (unneeded >= 0) {
             files.dropBefore(unneeded);
         }

@@ -42,7 +42,7 @@ public final class EffectsFormat implements Recorded {
     /** The version that introduced an effect type; a test compares this with the schema. */
     static int sinceVersion(int type) {
         return switch (type) {
-            case FormatActivatedEncoder.TEMPLATE_ID -> 7;
+            case FormatActivatedEncoder.TEMPLATE_ID, LogStart.TYPE -> 7;
             default -> BASELINE;
         };
     }

@@ -2,19 +2,19 @@ package io.epona.broker.store;
 
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.JournalSegment.References;
 
 /** Tells the journal which parts of it the entries of queues refer to. Confined to the broker's loop. */
 public final class LogReferences {
-    private Journal journal;
+    private References journal;
     /** The segment in which runs of messages were found last. */
     private long start;
 
     private long end;
 
     /** Tells this journal from now on; called once, after recovery. */
-    public void open(Journal openedJournal) {
+    public void open(References openedJournal) {
         journal = openedJournal;
     }
 

@@ -3,8 +3,8 @@ package io.epona.broker.store;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueAudit;
-import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.JournalSegment.References;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
@@ -21,7 +21,7 @@ public final class StateAudit {
     /** One fault can affect millions of entries. */
     private static final int DISCREPANCY_LIMIT = 100;
 
-    private final Journal journal;
+    private final References journal;
     private final MessageMemory memory;
     private final List<String> discrepancies = new ArrayList<>();
     private final Map<MessageQueue, QueueAudit> queues = new IdentityHashMap<>();
@@ -30,14 +30,14 @@ public final class StateAudit {
     private final long[] segmentReferences;
     private long liveLength;
 
-    public StateAudit(Journal journal, MessageMemory memory) {
+    public StateAudit(References journal, MessageMemory memory) {
         this.journal = journal;
         this.memory = memory;
         segmentStarts = segmentStarts(journal);
         segmentReferences = new long[segmentStarts.length];
     }
 
-    private static long[] segmentStarts(Journal journal) {
+    private static long[] segmentStarts(References journal) {
         LongArrayList starts = new LongArrayList();
         long position = journal.oldestPosition();
         while (position < journal.appendPosition()) {

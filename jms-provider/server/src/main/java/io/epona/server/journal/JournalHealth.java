@@ -1,6 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.inspect.WholeGroups;
+import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
@@ -31,11 +32,14 @@ public record JournalHealth(long length, long neededLength, long messages, int d
         JournalStatistics statistics = new WholeGroups(inspection).read(() -> new JournalStatistics(progress));
         boolean isCheckpointDamaged =
                 inspection.checkpoint().map(JournalCheckpoint::isDamaged).orElse(false);
+        int damageCount = statistics.damageCount() > 0
+                ? statistics.damageCount()
+                : OfflineAudit.of(directory).problems().size();
         return new JournalHealth(
                 inspection.segments().stream().mapToLong(JournalSegment::length).sum(),
                 statistics.content().liveLength(),
                 statistics.content().liveCount(),
-                statistics.damageCount() + (isCheckpointDamaged ? 1 : 0),
+                damageCount + (isCheckpointDamaged ? 1 : 0),
                 Instant.ofEpochMilli(Math.max(0, statistics.lastMs())));
     }
 }

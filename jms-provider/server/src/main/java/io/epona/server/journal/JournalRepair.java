@@ -3,6 +3,7 @@ package io.epona.server.journal;
 import io.epona.broker.inspect.WholeGroups;
 import io.epona.broker.offline.JournalCopy;
 import io.epona.broker.offline.ReadableJournal;
+import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalDamage;
 import io.epona.journal.JournalEnd;
 import io.epona.journal.JournalInspection;
@@ -92,6 +93,10 @@ final class JournalRepair {
             verification = groups.read(() -> new JournalVerification(reading));
             noteTail(groups.end(), journal);
             noteShortFiles(journal);
+            if (!isDamaged()) {
+                // Segments missing at either end leave no damaged place behind.
+                OfflineAudit.of(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
+            }
             copy(groups, new ReadProgress(err, inspection, "copied"));
         }
     }

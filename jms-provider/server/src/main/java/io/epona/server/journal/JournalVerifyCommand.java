@@ -1,6 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.inspect.WholeGroups;
+import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalDamage;
@@ -35,13 +36,14 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Reads all of a journal and checks every checksum. Names each damaged place and what it takes with it.",
+            "Then recovers it as a broker would, without changing it, and audits the result.",
             "A tail that was being written is no damage."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:nothing that was durable is damaged",
-            "1:something is damaged, or the journal could not be read",
+            "1:something is damaged or missing, or the journal could not be read",
             "2:command line not understood"
         })
 final class JournalVerifyCommand implements Callable<Integer>, Verbose {
@@ -80,15 +82,21 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         JournalVerification verification = groups.read(() -> new JournalVerification(progress));
         JournalEnd end = groups.end();
         Optional<JournalCheckpoint> checkpoint = inspection.checkpoint();
+        // The findings say more about a damaged record than recovery would.
+        OfflineAudit audit =
+                verification.findings().isEmpty() ? OfflineAudit.of(source.path()) : new OfflineAudit(false, List.of());
         boolean isOk = verification.findings().isEmpty()
+                && audit.problems().isEmpty()
                 && !checkpoint.map(JournalCheckpoint::isDamaged).orElse(false);
         if (source.isJson()) {
             Map<String, Object> report = report(verification, end, inspection);
             report.put("ok", isOk);
             report.put("checkpoint", checkpoint.map(JournalText::of).orElse(null));
+            report.put("isAudited", audit.isConclusive());
+            report.put("audit", audit.problems());
             out.println(Json.of(report));
         } else {
-            print(verification, end, inspection, out);
+            print(verification, audit, end, inspection, out);
             checkpoint.ifPresent(found -> out.println(JournalText.line(found)));
         }
         return isOk ? ExitCode.OK : ExitCode.FAILED;
@@ -129,14 +137,22 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
     }
 
     private static void print(
-            JournalVerification verification, JournalEnd end, JournalInspection inspection, PrintWriter out) {
+            JournalVerification verification,
+            OfflineAudit audit,
+            JournalEnd end,
+            JournalInspection inspection,
+            PrintWriter out) {
         for (JournalFinding finding : verification.findings()) {
             finding.lines(verification.content(), Set.of()).forEach(out::println);
         }
         if (JournalText.isTorn(end)) {
             out.println(JournalText.tornTail(end, inspection));
         }
-        int places = verification.findings().size();
+        audit.problems().forEach(problem -> out.println("audit: " + problem));
+        if (!audit.isConclusive() && verification.findings().isEmpty()) {
+            out.println("audit: skipped, because a running broker kept changing the journal");
+        }
+        int places = verification.findings().size() + audit.problems().size();
         out.println((places == 0 ? "OK: " : "DAMAGED: places=" + places + " ") + "segments="
                 + inspection.segments().size() + " records=" + verification.recordCount() + " batches="
                 + verification.batchCount() + " endPosition=" + end.position());

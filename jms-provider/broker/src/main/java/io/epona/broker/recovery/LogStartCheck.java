@@ -1,0 +1,60 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.LogStart;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
+
+/** Refuses a log whose oldest segments are missing, as in a copy that was taken while compaction ran. */
+final class LogStartCheck {
+    private final JournalSegment oldest;
+    private long missingCount;
+
+    LogStartCheck(JournalSegment oldest) {
+        this.oldest = oldest;
+    }
+
+    /**
+     * For a log that was read as a whole.
+     *
+     * @param start see {@link LogStart#position}
+     * @param nameless queues that no record creates
+     */
+    void requireStart(long start, Iterable<MessageQueue> nameless) throws JournalCorruptException {
+        if (oldest.basePosition() > start) {
+            throw missing("expectedStart=" + start);
+        } else if (start == LogStart.UNKNOWN && oldest.basePosition() > 0) {
+            for (MessageQueue queue : nameless) {
+                if (queue.messageCount() > 0) {
+                    throw missing("unknownQueue=" + queue.number());
+                }
+            }
+        }
+    }
+
+    /** For a log that was read from a checkpoint, which holds everything but the messages themselves. */
+    void requireMessages(Iterable<MessageQueue> queues) throws JournalCorruptException {
+        queues.forEach(queue -> queue.forEachChunk(this::countMissing));
+        if (missingCount > 0) {
+            throw missing("missingMessages=" + missingCount);
+        }
+    }
+
+    private void countMissing(EntryChunk chunk) {
+        for (int i = 0; i < chunk.size() && chunk.lowestPosition() < oldest.basePosition(); i++) {
+            if (!chunk.isGone(i) && chunk.position(i) < oldest.basePosition()) {
+                missingCount++;
+            }
+        }
+    }
+
+    private JournalCorruptException missing(String evidence) {
+        return new JournalCorruptException(
+                "segments before the oldest file are missing: " + evidence
+                        + " remedy=\"restore them, or accept the loss with epona journal repair\"",
+                oldest.file(),
+                0,
+                oldest.basePosition());
+    }
+}

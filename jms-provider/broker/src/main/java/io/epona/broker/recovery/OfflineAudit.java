@@ -1,0 +1,118 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.destination.Policies;
+import io.epona.broker.queue.Deadlines;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.Users;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.RecordView;
+import io.epona.journal.RecoveryHandler;
+import io.epona.protocol.Durability;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The result of running the broker's own recovery, and then its audit, on a journal that is only read and may be in use.
+ *
+ * @param isConclusive false if a running broker changed the journal under every attempt
+ * @param problems why a broker would refuse the journal, or open it incomplete
+ */
+public record OfflineAudit(boolean isConclusive, List<String> problems) {
+    private static final int ATTEMPTS = 5;
+    /** The time only decides which messages are due and which outcomes are kept, and neither matters here. */
+    private static final long NOW_MS = 0;
+
+    /**
+     * Blocks while the journal is read. A running broker can cause a passing problem, such as a segment that is dropped while it
+     * is read, so a problem counts only if two attempts in a row find the same.
+     *
+     * @param directory holds the segments
+     * @throws IOException if a file cannot be read
+     */
+    public static OfflineAudit of(Path directory) throws IOException {
+        Object previous = null;
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            try {
+                List<String> problems = attempt(directory);
+                if (problems.isEmpty() || problems.equals(previous)) {
+                    return new OfflineAudit(true, problems);
+                }
+                previous = problems;
+            } catch (IOException e) {
+                if (e.toString().equals(previous)) {
+                    throw e;
+                }
+                previous = e.toString();
+            }
+        }
+        return new OfflineAudit(false, List.of());
+    }
+
+    /** A broker starts from the checkpoint, but must also be able to do without it. */
+    private static List<String> attempt(Path directory) throws IOException {
+        try {
+            JournalInspection inspection = JournalInspection.open(directory);
+            List<String> problems = recover(inspection, true);
+            return problems.isEmpty() && inspection.checkpoint().isPresent() ? recover(inspection, false) : problems;
+        } catch (JournalOpenException
+                | IllegalStateException
+                | IllegalArgumentException
+                | IndexOutOfBoundsException e) {
+            // What keeps EponaBroker from starting.
+            return List.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static List<String> recover(JournalInspection inspection, boolean usesCheckpoint)
+            throws IOException, JournalOpenException {
+        BrokerState state = emptyState();
+        Recovery recovery = new Recovery(state);
+        long endPosition = inspection.recover(usesCheckpoint ? recovery : new WholeLog(recovery));
+        recovery.finish(NOW_MS);
+        InspectedLog log = new InspectedLog(inspection.segments(), endPosition);
+        state.retainAll(log);
+        List<String> problems = new ArrayList<>();
+        for (MessageQueue queue : recovery.nameless()) {
+            if (queue.messageCount() > 0) {
+                problems.add("nobody can consume the messages of an unknown queue: number=" + queue.number()
+                        + " messages=" + queue.messageCount() + " remedy=\"epona journal export\"");
+            }
+        }
+        problems.addAll(new BrokerAudit(state, log, List.of()).run(clients -> {}));
+        return problems;
+    }
+
+    private static BrokerState emptyState() {
+        CoreSettings settings = new CoreSettings(
+                Limits.defaults(),
+                CoreSettings.DEFAULT_GRACE_MS,
+                true,
+                Durability.FSYNC,
+                DestinationSettings.DEFAULT,
+                Users.none(),
+                CoreSettings.Transactions.DEFAULT);
+        return BrokerState.begin(
+                settings, new Policies(settings.destinations()), new Deadlines(), queue -> {}, () -> NOW_MS);
+    }
+
+    /** Declines the checkpoint. */
+    private record WholeLog(Recovery recovery) implements RecoveryHandler {
+        @Override
+        public void onRecord(RecordView view) {
+            recovery.onRecord(view);
+        }
+
+        @Override
+        public void onEnd(JournalSegment oldest) throws JournalCorruptException {
+            recovery.onEnd(oldest);
+        }
+    }
+}

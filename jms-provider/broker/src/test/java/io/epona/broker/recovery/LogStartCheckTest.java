@@ -1,0 +1,65 @@
+package io.epona.broker.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.LogStart;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.SimulatedJournal;
+import io.epona.protocol.Durability;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Which starts of a log its records justify, in each effects version. */
+class LogStartCheckTest {
+    private static final int BASE = 65_536;
+
+    private final SimulatedJournal journal = new SimulatedJournal(new Random(1), () -> 1);
+
+    private void check(MessageQueue... nameless) throws JournalCorruptException {
+        LogStart start = new LogStart();
+        journal.recover(start::onRecord);
+        new LogStartCheck(new JournalSegment("oldest", BASE, BASE, 0))
+                .requireStart(start.position(), List.of(nameless));
+    }
+
+    private void dropBefore(int version, long position) {
+        EffectWriter effects = new EffectWriter(Durability.OS);
+        effects.open(journal);
+        effects.format().activate(version, effects);
+        effects.numbersGiven(1, 1);
+        LogStart.write(journal, version, position);
+    }
+
+    @Test
+    void shouldRefuseALateStartWithoutAnyDrop() {
+        assertThrows(JournalCorruptException.class, this::check);
+    }
+
+    @Test
+    void shouldAcceptAStartUpToTheLastDrop() {
+        dropBefore(EffectsFormat.SUPPORTED, BASE - 1);
+        assertThrows(JournalCorruptException.class, this::check);
+        dropBefore(EffectsFormat.SUPPORTED, BASE);
+        assertDoesNotThrow(() -> check());
+        // A crash came before the file was deleted.
+        dropBefore(EffectsFormat.SUPPORTED, 2 * BASE);
+        assertDoesNotThrow(() -> check());
+    }
+
+    @Test
+    void shouldAcceptAnyStartAfterADropOfTheBaselineVersionUnlessAQueueIsUnknown() {
+        dropBefore(EffectsFormat.BASELINE, 1);
+        MessageQueue nameless = new MessageQueue(1, "number 1", true, queue -> {});
+        assertDoesNotThrow(() -> check(nameless));
+
+        nameless.add(1, BASE + 72, 1, 0, 0, 0, EntryTraits.of(1, false, 0));
+        assertThrows(JournalCorruptException.class, () -> check(nameless));
+    }
+}
