@@ -15,6 +15,27 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} refuses messages: its disk is full"
+      - alert: EponaHeapBudget
+        expr: epona_heap_budget_used_bytes > 0.8 * epona_heap_budget_bytes
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is near its heap budget, at which it rejects producers"
+      - alert: EponaSocketBufferBudget
+        expr: epona_socket_buffer_bytes > 0.8 * epona_socket_buffer_budget_bytes
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} slows clients down for lack of direct memory"
+      - alert: EponaSocketBudget
+        expr: epona_sockets > 0.8 * epona_socket_budget
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is near its budget of sockets, at which it rejects connections"
       - alert: EponaDiskFillsUp
         expr: predict_linear(epona_disk_free_bytes[1h], 4 * 3600) < 0 and epona_disk_free_bytes < 20e9
         for: 15m

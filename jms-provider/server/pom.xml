@@ -249,7 +249,7 @@
                                 <epona.transfer.runs>1000000</epona.transfer.runs>
                                 <epona.matrix.rounds>100</epona.matrix.rounds>
                                 <epona.backlog>10000000</epona.backlog>
-                                <epona.backlogHeap>512m</epona.backlogHeap>
+                                <epona.backlogHeap>1g</epona.backlogHeap>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

@@ -102,7 +102,8 @@ public final class EponaBroker implements AutoCloseable {
                 settings.destinations(),
                 users(),
                 settings.transactions(),
-                settings.replica() == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS);
+                settings.replica() == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
+                budgets.heap());
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
             if (settings.isDurable()) {

@@ -1,6 +1,7 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
@@ -9,6 +10,7 @@ import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.session.Access;
 import io.epona.broker.session.Answers;
@@ -183,6 +185,9 @@ public final class Administration implements RequestHandler {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION, "name is one of temporary destinations: name=" + name);
         }
+        if (isNew) {
+            connection.permissions().checkRoomFor(HeapSizes.ofDestination(name));
+        }
         if (kind == DestinationKind.QUEUE) {
             state.destinations().createQueue(name);
         } else if (kind == DestinationKind.TOPIC) {
@@ -212,6 +217,7 @@ public final class Administration implements RequestHandler {
             DestinationProperties properties =
                     answers.containment().get(connection, () -> changed(kind, name, changes));
             answers.containment().check(connection, () -> requireTargets(connection, name, changes));
+            checkRoomForKeys(connection, kind == DestinationKind.TOPIC, name, properties);
             if (isToBeCreated) {
                 require(connection, Right.CREATE, scope(kind, name));
                 create(connection, kind, name);
@@ -234,6 +240,18 @@ public final class Administration implements RequestHandler {
             if (pattern != null && !pattern.isEmpty()) {
                 connection.permissions().require(Right.ADMINISTER, Scope.queue(DeliveryPolicy.queueOf(pattern, name)));
             }
+        }
+    }
+
+    /** A new last-value key is indexed for the whole backlog, now and after each restart. */
+    private void checkRoomForKeys(Connection connection, boolean isTopic, String name, DestinationProperties wanted)
+            throws RefusedException {
+        if (!wanted.lastValueKey().isEmpty()
+                && state.destinations().properties(name, isTopic).lastValueKey().isEmpty()) {
+            long messageCount = state.destinations().queuesOf(name, !isTopic).stream()
+                    .mapToLong(MessageQueue::messageCount)
+                    .sum();
+            connection.permissions().checkRoomFor(HeapSizes.LAST_VALUE_KEY * messageCount);
         }
     }
 

@@ -2,6 +2,8 @@ package io.epona.broker.admin;
 
 import io.epona.broker.admin.Replays.Means;
 import io.epona.broker.admin.Replays.Wanted;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Requester;
@@ -149,6 +151,8 @@ final class ReplayStep implements Throttle.Waiter {
         } else if (means.throttle().isDiskFull() || !means.throttle().hasRoomFor(TASK_LENGTH)) {
             throw new RefusedException(
                     ErrorCode.RESOURCES_EXHAUSTED, means.throttle().describeFullDisk());
+        } else if (!means.throttle().heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
+            throw means.throttle().heap().reject(ErrorCode.RESOURCES_EXHAUSTED, HeapSizes.ENTRY);
         }
         return means.state().destinations().target(wanted.target(), true, Requester.BROKER);
     }

@@ -98,7 +98,9 @@ public final class ScheduleRequests implements RequestHandler {
         }
         state.destinations().target(destination, isForQueue, connection.permissions());
         long number = state.publisher().takeNumber();
-        timetable.add(new Schedule(number, name, line, isForQueue, destination, properties, body));
+        Schedule schedule = new Schedule(number, name, line, isForQueue, destination, properties, body);
+        connection.permissions().checkRoomFor(schedule.heapBytes());
+        timetable.add(schedule);
         connection.permissions().note("scheduled", "name", name, "cron", cron, "zone", zone, "destination", scope);
     }
 

@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Deliveries;
@@ -35,6 +36,13 @@ final class StatusReport implements Report {
             "oldestPreparedMs",
             "memoryBytes",
             "memoryLimitBytes",
+            "heapBudgetUsedBytes",
+            "heapBudgetBytes",
+            "heapBudgetRejections",
+            "socketBufferBytes",
+            "socketBufferBudgetBytes",
+            "sockets",
+            "socketBudget",
             "journalBytes",
             "journalNeededBytes",
             "journalSegmentBytes",
@@ -91,6 +99,7 @@ final class StatusReport implements Report {
         }
         Exits exits = deliveries.traffic().all();
         MessageMemory memory = state.stores().memory();
+        BrokerLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
         sheet.add(
                 startedMs,
@@ -110,6 +119,13 @@ final class StatusReport implements Report {
                 nowMs - firstPreparedMs,
                 memory.used(),
                 memory.limit(),
+                throttle.heap().used(),
+                throttle.heap().limit(),
+                throttle.heap().rejectionCount(),
+                sockets.bufferBytes(),
+                sockets.bufferBudgetBytes(),
+                sockets.sockets(),
+                sockets.socketBudget(),
                 isDurable ? journal.logLength() : 0L,
                 isDurable ? journal.liveLength() : 0L,
                 isDurable ? journal.segmentLength() : 0L,

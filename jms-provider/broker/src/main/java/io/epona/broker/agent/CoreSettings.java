@@ -1,5 +1,6 @@
 package io.epona.broker.agent;
 
+import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
@@ -17,6 +18,7 @@ import io.epona.protocol.UriOption;
  * @param users who may connect
  * @param transactions how branches of distributed transactions are kept
  * @param maxHeartbeatMs after which silence, at the latest, clients and broker show that they are there
+ * @param heapBudget bytes that the state may take, see {@link HeapBudget}
  */
 public record CoreSettings(
         Limits limits,
@@ -26,7 +28,8 @@ public record CoreSettings(
         DestinationSettings destinations,
         Users users,
         Transactions transactions,
-        int maxHeartbeatMs) {
+        int maxHeartbeatMs,
+        long heapBudget) {
 
     /** So long both may be silent, whatever a client wants. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
@@ -46,7 +49,7 @@ public record CoreSettings(
     /** What {@code resumeGraceMs} is unless it is set. */
     public static final int DEFAULT_GRACE_MS = 5_000;
 
-    /** For a broker that is alone. */
+    /** For a broker that is alone, without a heap budget. */
     public CoreSettings(
             Limits limits,
             int resumeGraceMs,
@@ -55,7 +58,22 @@ public record CoreSettings(
             DestinationSettings destinations,
             Users users,
             Transactions transactions) {
-        this(limits, resumeGraceMs, isDurable, durability, destinations, users, transactions, MAX_HEARTBEAT_MS);
+        this(
+                limits,
+                resumeGraceMs,
+                isDurable,
+                durability,
+                destinations,
+                users,
+                transactions,
+                MAX_HEARTBEAT_MS,
+                Budgets.UNLIMITED.heap());
+    }
+
+    /** The same with another heap budget. */
+    public CoreSettings withHeapBudget(long bytes) {
+        return new CoreSettings(
+                limits, resumeGraceMs, isDurable, durability, destinations, users, transactions, maxHeartbeatMs, bytes);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.agrona.concurrent.EpochClock;
 
 /** Withholds credit from producers while the broker has no room for more, and refuses what would find none. */
 public final class Throttle {
@@ -26,12 +27,18 @@ public final class Throttle {
     private final Journal journal;
     private final MessageMemory memory;
     private final boolean canSpill;
+    private final HeapBudget heap;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
-    public Throttle(Journal journal, MessageMemory memory, boolean canSpill) {
+    public Throttle(Journal journal, MessageMemory memory, CoreSettings settings, EpochClock clock) {
         this.journal = journal;
         this.memory = memory;
-        this.canSpill = canSpill;
+        this.canSpill = settings.isDurable();
+        this.heap = new HeapBudget(settings.heapBudget(), memory, clock);
+    }
+
+    public HeapBudget heap() {
+        return heap;
     }
 
     /** Whether producers must wait; it then hears when they need not any more. */

@@ -132,7 +132,7 @@ public final class BrokerCore {
         recovery.nameless().forEach(state.stores().references()::retainAll);
         this.log = new IndexedLog(journal, policies::indexedProperties, loop);
         MessageReader reader = new MessageReader(journal, state.stores().memory());
-        Throttle throttle = new Throttle(journal, state.stores().memory(), settings.isDurable());
+        Throttle throttle = new Throttle(journal, state.stores().memory(), settings, clock);
         Removal removal = new Removal(state.stores());
         Traffic traffic = new Traffic(new DeliveryHistory(journal, clock, policies));
         DeadLetters deadLetters =
@@ -157,6 +157,7 @@ public final class BrokerCore {
         this.gathering = new Gathering(service.confirmations(), loop);
         this.connections = new Connections(service);
         this.formerHolders = new FormerHolders(service, connections);
+        throttle.heap().countBy(new HeapCensus(state, connections));
         this.timetable = timetable(state, throttle);
         this.gate = new Gate(service, connections, requests(policies));
         List<Recorded> recorded = new ArrayList<>(state.recorded());

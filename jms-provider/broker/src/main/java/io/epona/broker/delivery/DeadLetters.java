@@ -1,5 +1,7 @@
 package io.epona.broker.delivery;
 
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.DeadLetterRoutes;
@@ -119,6 +121,10 @@ public final class DeadLetters {
 
     private Outcome tryMove(MessageQueue queue, EntryChunk chunk, int index, String target, Cause cause, long nowMs) {
         if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
+            return Outcome.TO_BE_KEPT;
+        }
+        if (destinations.findQueue(target) == null
+                && !throttle.heap().tryCharge(HeapBudget.Use.DRAINING, HeapSizes.ofDestination(target))) {
             return Outcome.TO_BE_KEPT;
         }
         try {

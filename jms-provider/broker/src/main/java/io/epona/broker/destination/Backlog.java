@@ -1,5 +1,6 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueName;
@@ -181,5 +182,11 @@ public final class Backlog {
         boolean isNew = isNowStalled && !isStalled;
         isStalled = isNowStalled;
         return isNew;
+    }
+
+    /** What it counts against the heap budget, without its messages. */
+    long heapBytes() {
+        return HeapSizes.DESTINATION / 2
+                + (lastValues == null ? 0 : (long) HeapSizes.LAST_VALUE_KEY * lastValues.keyCount());
     }
 }

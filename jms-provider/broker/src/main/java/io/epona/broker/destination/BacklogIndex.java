@@ -1,5 +1,7 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
 import io.epona.broker.queue.EntryChunk;
@@ -9,6 +11,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueName;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -26,6 +29,9 @@ import org.agrona.collections.LongHashSet;
 public final class BacklogIndex implements EntryObserver {
     /** So many empty backlogs of a wildcard subscription are tolerated in any case. */
     private static final int SPARE_BACKLOGS = 64;
+
+    /** A message in a heap or a table. */
+    private static final int ROW_BYTES = 32;
 
     private static final long NONE = 0;
 
@@ -109,6 +115,15 @@ public final class BacklogIndex implements EntryObserver {
     /** The index of a queue, null if it has none. */
     static BacklogIndex of(MessageQueue queue) {
         return (BacklogIndex) ObservedQueue.observerOf(queue);
+    }
+
+    /** Counts it against the heap budget, with the keys that it may yet find. */
+    void count(HeapBudget.Tally tally) {
+        long rowCount = queue.messageCount() + byNumber.size() + arrivalsUs.size();
+        tally.add(HeapSizes.DESTINATION
+                + ROW_BYTES * rowCount
+                + (isKeyed ? HeapSizes.LAST_VALUE_KEY * unscannedCount : 0));
+        (whole == null ? byTopic.values() : List.of(whole)).forEach(backlog -> tally.add(backlog.heapBytes()));
     }
 
     public MessageQueue queue() {

@@ -3,7 +3,11 @@ package io.epona.broker.destination;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.selector.PropertyReader;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 
 /** The newest message of each key in one {@link Backlog}. Keys whose messages have left are dropped lazily. */
@@ -13,6 +17,8 @@ final class LastValueTable {
 
     /** So many keys without a message are tolerated in any case. */
     private static final int SPARE_KEYS = 64;
+
+    private static final int MAX_KEY_LENGTH = 64;
 
     private final PropertyReader property;
     private final Map<String, Newest> byKey = new HashMap<>();
@@ -29,6 +35,7 @@ final class LastValueTable {
         if (key == null) {
             return NONE;
         }
+        key = bounded(key);
         Newest former = byKey.get(key);
         if (former != null && ArrivalHeap.isBefore(arrivalUs, number, former.arrivalUs(), former.number())) {
             return number;
@@ -42,5 +49,22 @@ final class LastValueTable {
         if (byKey.size() > 2 * messageCount + SPARE_KEYS) {
             byKey.values().removeIf(newest -> !entries.find(newest.number()));
         }
+    }
+
+    /** A long key is replaced by its digest, which is longer than any key that is kept: each takes a bounded amount of heap. */
+    private static String bounded(String key) {
+        if (key.length() <= MAX_KEY_LENGTH) {
+            return key;
+        }
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
+            return "#" + HexFormat.of().formatHex(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("JVM lacks a required algorithm: algorithm=SHA-256", e);
+        }
+    }
+
+    int keyCount() {
+        return byKey.size();
     }
 }

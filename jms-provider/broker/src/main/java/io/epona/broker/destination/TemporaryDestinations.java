@@ -64,8 +64,13 @@ public final class TemporaryDestinations {
         return isQueue ? queues : topics;
     }
 
+    void forEach(Consumer<Temporary> visitor) {
+        queues.values().forEach(visitor);
+        topics.values().forEach(visitor);
+    }
+
     /** The one of this name, null if there is none. */
-    Temporary find(String name, boolean isQueue) {
+    public Temporary find(String name, boolean isQueue) {
         return mapFor(isQueue).get(name);
     }
 

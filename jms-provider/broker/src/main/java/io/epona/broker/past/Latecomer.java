@@ -1,5 +1,6 @@
 package io.epona.broker.past;
 
+import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Admission;
 import io.epona.broker.destination.Terms;
@@ -108,11 +109,18 @@ final class Latecomer implements Throttle.Waiter {
             end();
         } else if (queue.isDurable() && owner.throttle().isDiskBusy()) {
             owner.loop().schedule(DISK_PAUSE_MS, this::run);
-        } else if (owner.throttle().isDiskFull() || !owner.throttle().hasRoomFor(2 * TASK_LENGTH)) {
+        } else if (owner.throttle().isDiskFull() || !owner.throttle().hasRoomFor(2 * TASK_LENGTH) || !tryChargeHeap()) {
             owner.loop().schedule(ROOM_PAUSE_MS, this::run);
         } else if (!owner.throttle().mustWait(this)) {
             proceed();
         }
+    }
+
+    /** A long history must not take the heap that producers need, and a consumer that keeps up is fed in any case. */
+    private boolean tryChargeHeap() {
+        HeapBudget heap = owner.throttle().heap();
+        return (queue.messageCount() == 0 || !heap.isNear())
+                && heap.tryChargeBatch(HeapBudget.Use.DRAINING, TASK_LENGTH);
     }
 
     private void proceed() {

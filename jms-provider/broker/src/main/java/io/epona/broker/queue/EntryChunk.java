@@ -177,6 +177,12 @@ public final class EntryChunk {
         keptLength += share(index);
     }
 
+    /** Heap that its arrays take. */
+    int arrayBytes() {
+        int optional = (expirationsMs == null ? 0 : 1) + (duesMs == null ? 0 : 1) + (groups == null ? 0 : 1);
+        return (fields.length + optional * capacity()) * Long.BYTES;
+    }
+
     private int capacity() {
         return fields.length / FIELDS;
     }

@@ -67,6 +67,11 @@ final class Groups implements EntryWatch {
         return groups;
     }
 
+    /** Heap of the rows that it keeps even when no group is active. */
+    long spareBytes() {
+        return (long) Math.min(table.capacity(), 2 * SPARE_CAPACITY) * WIDTH * Long.BYTES;
+    }
+
     private int owner(int row) {
         return (int) (table.get(row, OWNER) >>> Integer.SIZE);
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.schedule;
 
+import io.epona.broker.agent.HeapSizes;
 import java.util.Map;
 
 /**
@@ -20,5 +21,14 @@ public record Schedule(
     /** The destination as people write it. */
     public String uri() {
         return (isForQueue ? "queue://" : "topic://") + destination;
+    }
+
+    /** What it counts against the heap budget. */
+    public long heapBytes() {
+        long bytes = HeapSizes.SCHEDULE + HeapSizes.ofName(name + destination) + (long) Character.BYTES * body.length();
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            bytes += HeapSizes.ENTRY + HeapSizes.ofName(property.getKey()) + HeapSizes.ofName(property.getValue());
+        }
+        return bytes;
     }
 }

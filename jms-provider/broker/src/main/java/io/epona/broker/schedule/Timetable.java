@@ -1,6 +1,8 @@
 package io.epona.broker.schedule;
 
 import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Publisher;
@@ -188,6 +190,10 @@ public final class Timetable {
                 postpone(schedule, intake, intake.describe());
                 return false;
             }
+            throttle.heap()
+                    .charge(
+                            HeapBudget.Use.STORAGE,
+                            (long) HeapSizes.ENTRY * target.queues().size());
             send(schedule, target, dueMs, nowMs);
             return true;
         } catch (RefusedException e) {

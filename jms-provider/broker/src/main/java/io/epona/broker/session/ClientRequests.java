@@ -99,15 +99,8 @@ public final class ClientRequests {
             case RecoverDecoder.TEMPLATE_ID -> recover(connection, recover.wrap(buffer, body, blockLength, version));
             case ConsumerCreditDecoder.TEMPLATE_ID ->
                 addCredit(connection, consumerCredit.wrap(buffer, body, blockLength, version));
-            case OpenSessionDecoder.TEMPLATE_ID -> {
-                openSession.wrap(buffer, body, blockLength, version);
-                long patienceMs = openSession.sendTimeoutMs();
-                connection.openSession(
-                        openSession.request(),
-                        (int) openSession.session(),
-                        nonZero(openSession.producerId()),
-                        patienceMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : patienceMs);
-            }
+            case OpenSessionDecoder.TEMPLATE_ID ->
+                openSession(connection, openSession.wrap(buffer, body, blockLength, version));
             case CloseSessionDecoder.TEMPLATE_ID -> {
                 closeSession.wrap(buffer, body, blockLength, version);
                 connection.closeSession(closeSession.request(), (int) closeSession.session());
@@ -144,6 +137,19 @@ public final class ClientRequests {
                 throw new ViolationException(
                         ErrorCode.MALFORMED_FRAME, "unknown template: template=" + header.templateId());
             }
+        }
+    }
+
+    private void openSession(Connection connection, OpenSessionDecoder frame) {
+        long patienceMs = frame.sendTimeoutMs();
+        try {
+            connection.openSession(
+                    frame.request(),
+                    (int) frame.session(),
+                    nonZero(frame.producerId()),
+                    patienceMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : patienceMs);
+        } catch (RefusedException e) {
+            answers.refuse(connection, frame.request(), e);
         }
     }
 

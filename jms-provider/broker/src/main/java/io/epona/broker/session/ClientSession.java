@@ -44,6 +44,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
     private final Throttle throttle;
     final ProducerCredit credit;
     private final HeldWork held;
+    private final SendAdmission admission;
     private final Int2ObjectHashMap<ClientConsumer> consumers = new Int2ObjectHashMap<>();
     private final LongArrayList removed = new LongArrayList();
 
@@ -53,7 +54,6 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
     /** On which socket the client knows that it is open. */
     private int answeredGeneration = -1;
 
-    private Target lastTarget;
     private long confirmedSequence;
     private int unconfirmedCount;
     private long acknowledgedSequence;
@@ -71,6 +71,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
         this.throttle = service.throttle();
         this.transaction = new Transaction(service.space());
         this.credit = new ProducerCredit(service, number, connection::tell);
+        this.admission = new SendAdmission(service, connection, this);
         this.held = new HeldWork(service.loop());
     }
 
@@ -123,6 +124,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
         service.branches().onReopened(this);
         producers.adopt(producerId);
         held.begin(patienceMs);
+        admission.askForConfirmations();
         long granted = credit.begin();
         long lastSequence = producers.lastSequence(producerId);
         Map<Long, ErrorCode> rejected = Map.copyOf(producers.rejections(producerId));
@@ -144,6 +146,9 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
 
     void send(long sequence, boolean isTransacted, StoredMessage message) {
         credit.use(message.length());
+        if (!held.isEmpty() && !admission.mayHold()) {
+            held.giveUpAll();
+        }
         Intake obstacle = held.isEmpty() ? handle(sequence, isTransacted, message) : null;
         if (obstacle != null || !held.isEmpty()) {
             service.state().publisher().requireWhole(message);
@@ -164,16 +169,8 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
         return null;
     }
 
-    /** A transaction in progress that has sent where it may not send any more takes no effect. */
     void onRightsChanged() {
-        lastTarget = null;
-        transaction.targets().forEach(target -> {
-            try {
-                connection.permissions().checkSend(target.nameText(), target.isQueue());
-            } catch (RefusedException e) {
-                transaction.addRefused(e.code(), e.getMessage());
-            }
-        });
+        admission.onRightsChanged();
     }
 
     private void sendTransacted(StoredMessage message) {
@@ -181,7 +178,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
             if (throttle.isDiskFull()) {
                 throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            transaction.add(route(message), message);
+            transaction.add(admission.admitTransacted(message), message);
         } catch (RefusedException e) {
             transaction.addRefused(e.code(), e.getMessage());
         }
@@ -193,19 +190,13 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
             if (throttle.isDiskFull() && service.space().stores().memory().isFull()) {
                 throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            service.state().publisher().publish(route(message), message, connection.sender(), null, true);
-            askForCare(lastTarget);
+            Target target = admission.admitUnconfirmed(message);
+            service.state().publisher().publish(target, message, connection.sender(), null, true);
         } catch (RefusedException e) {
             service.state().publisher().logRefusal(connection.name(), e);
         }
-        credit.giveBack(message.length(), lastTarget);
-    }
-
-    /** If the next message may be kept out, the client should wait for the outcome, even if it is not persistent. */
-    private void askForCare(Target target) {
-        if (target.intake() != null && target.intake().wantsCare()) {
-            connection.tell(peer -> frames.sendRejected(peer, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
-        }
+        admission.askForConfirmations();
+        credit.giveBack(message.length(), admission.lastTarget());
     }
 
     private Intake sendConfirmed(long sequence, StoredMessage message) {
@@ -221,7 +212,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
         }
         // There may be a gap: what went to nobody who keeps it was confirmed without a trace in the journal.
         try {
-            Target target = route(message);
+            Target target = admission.admitConfirmed(message);
             Intake intake = target.intake();
             if (intake != null && !intake.isOpen()) {
                 if (intake.isRefusing() || service.space().stores().memory().isExhausted()) {
@@ -238,7 +229,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
                 advance(sequence, before);
                 confirm(terms.confirmablePosition(), sequence, message.length());
                 if (!isStored) {
-                    askForCare(target);
+                    admission.askForConfirmations();
                 }
             }
         } catch (RefusedException e) {
@@ -290,14 +281,8 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
         }
     }
 
-    private Target route(StoredMessage message) throws RefusedException {
-        lastTarget = service.state().publisher().route(message, lastTarget, connection.permissions());
-        throttle.checkRoomFor(message, lastTarget.queues().size());
-        return lastTarget;
-    }
-
     private void repeat(long sequence, int creditBytes) {
-        ErrorCode rejection = producers.rejections(producerId).get(sequence);
+        ErrorCode rejection = producers.rejection(producerId, sequence);
         if (rejection == null) {
             confirm(effects.confirmablePosition(), sequence, creditBytes);
         } else {
@@ -378,6 +363,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
     @Override
     public Intake end(long sequence, long sendCount, Collection<Range> ranges) {
         long last = producers.lastSequence(producerId);
+        transaction.chargeFanOut(!ranges.isEmpty());
         if (sequence <= last) {
             repeat(sequence, 0);
         } else if (transaction.failure() != null) {

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
+import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
 import io.epona.broker.delivery.Returns;
 import io.epona.broker.destination.Sender;
@@ -15,7 +16,6 @@ import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -71,7 +71,7 @@ public final class Connection {
         this.number = number;
         this.sinceMs = service.branches().store().nowMs();
         this.population = population;
-        this.permissions = new Permissions(service.access(), user, this::address);
+        this.permissions = new Permissions(service.access(), service.throttle().heap(), user, this::address);
         this.sender = new Sender(id, clientId);
     }
 
@@ -116,12 +116,9 @@ public final class Connection {
         return consumers.size();
     }
 
-    /** Its consumers with higher numbers than one, in their order; -1 for all. */
-    List<ClientConsumer> consumersBehind(long consumer) {
-        return consumers.values().stream()
-                .filter(each -> Integer.toUnsignedLong(each.number()) > consumer)
-                .sorted(Comparator.comparingLong(each -> Integer.toUnsignedLong(each.number())))
-                .toList();
+    /** In no particular order. */
+    Collection<ClientConsumer> consumers() {
+        return consumers.values();
     }
 
     /** What its client may do. */
@@ -212,13 +209,14 @@ public final class Connection {
     }
 
     /** @param patienceMs see {@link HeldWork#begin} */
-    void openSession(long request, int number, long producerId, long patienceMs) {
+    void openSession(long request, int number, long producerId, long patienceMs) throws RefusedException {
         ClientSession session = sessions.get(number);
         if (session == null) {
             if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
                 throw new ViolationException(
                         ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
             }
+            population.admitSession(this);
             session = new ClientSession(service, this, number, producerId);
             sessions.put(number, session);
             population.addSessions(1);
@@ -275,14 +273,6 @@ public final class Connection {
     /** Whether the journal says that it may hold messages of a queue. */
     boolean isAttached(MessageQueue queue) {
         return attachedQueues.containsKey(queue.number());
-    }
-
-    /** Refuses one consumer too many, before anything is made for it. */
-    void checkRoomForConsumer() {
-        if (consumers.size() >= CoreSettings.MAX_PER_CONNECTION) {
-            throw new ViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
-        }
     }
 
     /**

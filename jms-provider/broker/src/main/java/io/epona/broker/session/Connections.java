@@ -1,6 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.queue.MessageQueue;
@@ -31,7 +33,7 @@ public final class Connections implements Recorded {
     private final Service service;
     private final TemporaryRequests temporaryRequests;
     private final Map<ConnectionId, Connection> byId = new HashMap<>();
-    private final Population population = new Population(this::slowestAt);
+    private final Population population;
     private final Map<String, Connection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, Connection> byNumber = new TreeMap<>();
     private final Map<Connection, BrokerLoop.Timer> graceTimers = new HashMap<>();
@@ -39,6 +41,7 @@ public final class Connections implements Recorded {
 
     public Connections(Service service) {
         this.service = service;
+        population = new Population(this::slowestAt, service.throttle().heap());
         temporaryRequests = new TemporaryRequests(service.state().destinations(), service.deliveries());
     }
 
@@ -47,7 +50,7 @@ public final class Connections implements Recorded {
         long slowestMs = Long.MAX_VALUE;
         long nowMs = service.branches().store().nowMs();
         for (Connection connection : queue.consumerCount() == 0 ? List.<Connection>of() : byId.values()) {
-            for (ClientConsumer consumer : connection.consumersBehind(-1)) {
+            for (ClientConsumer consumer : connection.consumers()) {
                 long busyMs = Math.max(consumer.sinceMs(), consumer.acknowledgedMs(nowMs));
                 if (consumer.queue() == queue && !consumer.isClosed() && busyMs < slowestMs) {
                     slowestMs = busyMs;
@@ -72,11 +75,11 @@ public final class Connections implements Recorded {
         if (known != null && known.user() != user) {
             throw new RefusedException(ErrorCode.AUTHENTICATION_FAILED, "connection belongs to another user");
         }
-        if (!peer.isWithinSocketBudget(isAdministrator(user, peer))) {
+        if (!peer.isWithinSocketBudget(Population.isAdministrator(user, peer))) {
             throw new RefusedException(
                     ErrorCode.TOO_MANY_CONNECTIONS,
                     "too many sockets for the open file limit or the heap: budget="
-                            + service.loop().socketUsage().socketBudget());
+                            + socketUsage().socketBudget());
         }
         if (known != null && (!isResuming || !known.clientId().equals(clientId))) {
             end(known, false);
@@ -84,6 +87,7 @@ public final class Connections implements Recorded {
         }
         if (known == null) {
             checkRoom();
+            population.admitConnection(user, peer);
             freeClientId(clientId);
             Connection connection = new Connection(service, population, ++lastNumber, user, id, clientId);
             byId.put(id, connection);
@@ -97,11 +101,6 @@ public final class Connections implements Recorded {
         takeOver(known);
         known.attach(peer, name);
         return new Admission(known, true);
-    }
-
-    /** Who may use the reserves of the budgets. The HTTP port connects from within the process. */
-    private static boolean isAdministrator(User user, Peer peer) {
-        return user != null && user.has(User.ADMIN) || peer.remoteAddress().startsWith("vm://");
     }
 
     private void checkRoom() throws RefusedException {
@@ -192,6 +191,22 @@ public final class Connections implements Recorded {
             connection.detach();
         }
         end(connection, false);
+    }
+
+    /** Counts them against the heap budget, with their sessions and consumers. */
+    public void count(HeapBudget.Tally tally) {
+        for (Connection connection : byId.values()) {
+            tally.addClient(HeapSizes.CONNECTION
+                    + HeapSizes.ofName(connection.clientId())
+                    + (long) HeapSizes.SESSION * connection.sessions().size());
+            for (ClientConsumer consumer : connection.consumers()) {
+                tally.addClient(HeapSizes.CONSUMER + HeapSizes.ofSelector(consumer.selector()));
+            }
+        }
+    }
+
+    public BrokerLoop.SocketUsage socketUsage() {
+        return service.loop().socketUsage();
     }
 
     /** How many there are. */

@@ -9,6 +9,7 @@ import io.epona.broker.report.Report;
 import io.epona.broker.report.Sheet;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
+import java.util.Comparator;
 import java.util.List;
 
 /** Tells of consumers: those of a destination or all, or of all that are slow. */
@@ -67,7 +68,7 @@ public final class ConsumerReport implements Report {
         int looked = 0;
         for (Connection connection : connections.from(first)) {
             long behind = connection.number() == first ? after & LAST_CONSUMER : -1;
-            for (ClientConsumer consumer : connection.consumersBehind(behind)) {
+            for (ClientConsumer consumer : consumersBehind(connection, behind)) {
                 if (sheet.isFull() || looked++ > LOOK_LIMIT) {
                     sheet.goOnBehind(place);
                     return;
@@ -127,5 +128,13 @@ public final class ConsumerReport implements Report {
                 consumer.isClosed(),
                 consumer.isSlow(nowMs),
                 connection.ownName());
+    }
+
+    /** Those with higher numbers than one, in their order; -1 for all. */
+    private static List<ClientConsumer> consumersBehind(Connection connection, long consumer) {
+        return connection.consumers().stream()
+                .filter(each -> Integer.toUnsignedLong(each.number()) > consumer)
+                .sorted(Comparator.comparingLong(each -> Integer.toUnsignedLong(each.number())))
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
@@ -16,6 +17,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.selector.Selector;
+import io.epona.broker.settings.NamePattern;
 import io.epona.broker.transaction.Branches;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
@@ -225,7 +227,7 @@ public final class ConsumerRequests {
 
     private ClientConsumer add(Connection connection, ClientSession session, OpenRequest request)
             throws RefusedException {
-        connection.checkRoomForConsumer();
+        connection.population().admitConsumer(connection, request.kind().isTopic(), request.selector());
         ClientConsumer.Source source = source(connection, request);
         QueueName name = source.queue().fullName();
         source.queue()
@@ -257,7 +259,7 @@ public final class ConsumerRequests {
         if (kind.isDurable()) {
             return new ClientConsumer.Source(subscription(connection, request, selector), null, null);
         }
-        Topic topic = state.destinations().topic(request.destination(), connection.permissions());
+        Topic topic = topic(connection, request.destination());
         if (kind.isShared()) {
             SubscriptionKey key = new SubscriptionKey(connection.clientId(), request.subscription());
             return ClientConsumer.Source.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
@@ -265,6 +267,14 @@ public final class ConsumerRequests {
         PastMessages past = latecomers.find(topic, kind.from());
         return ClientConsumer.Source.of(
                 volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), past));
+    }
+
+    /** A wildcard needs no permission to be created, but it is stored like a topic. */
+    private Topic topic(Connection connection, String name) throws RefusedException {
+        if (NamePattern.isPattern(name) && state.destinations().findTopic(name) == null) {
+            connection.permissions().checkRoomFor(HeapSizes.ofDestination(name));
+        }
+        return state.destinations().topic(name, connection.permissions());
     }
 
     private static void requireNow(OpenRequest request) throws RefusedException {
@@ -308,7 +318,10 @@ public final class ConsumerRequests {
         if (isSame) {
             return known.queue();
         }
-        Topic topic = state.destinations().topic(request.destination(), connection.permissions());
+        connection
+                .permissions()
+                .checkRoomFor(HeapSizes.ofDestination(key.name()) + HeapSizes.ofSelector(request.selector()));
+        Topic topic = topic(connection, request.destination());
         PastMessages past = latecomers.find(topic, request.kind().from());
         if (known != null) {
             delete(known);

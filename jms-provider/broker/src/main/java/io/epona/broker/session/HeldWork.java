@@ -112,6 +112,13 @@ final class HeldWork {
         }
     }
 
+    /** There is no memory to wait any longer: rejects, in order, all that cannot be done now. */
+    void giveUpAll() {
+        while (!line.isEmpty()) {
+            giveUp();
+        }
+    }
+
     private void giveUp() {
         Intake obstacle = closed;
         long waitedMs = waitedMs();

@@ -1,5 +1,7 @@
 package io.epona.broker.session;
 
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.destination.Requester;
 import io.epona.broker.queue.MessageQueue;
@@ -21,6 +23,7 @@ public final class Permissions implements Requester, Viewer {
     private static final int MEMORY_LIMIT = 1_000;
 
     private final Access access;
+    private final HeapBudget heap;
     private final Supplier<String> address;
     private User user;
     private final Set<String> sendQueues = new HashSet<>();
@@ -30,8 +33,9 @@ public final class Permissions implements Requester, Viewer {
     private final Set<String> refusals = new HashSet<>();
 
     /** @param user null for none */
-    Permissions(Access access, User user, Supplier<String> address) {
+    Permissions(Access access, HeapBudget heap, User user, Supplier<String> address) {
         this.access = access;
+        this.heap = heap;
         this.address = address;
         this.user = user;
     }
@@ -145,11 +149,17 @@ public final class Permissions implements Requester, Viewer {
         }
     }
 
+    /** Rejects a request for something that outlives the client and exceeds the heap budget. */
+    public void checkRoomFor(long bytes) throws RefusedException {
+        heap.charge(HeapBudget.Use.STORAGE, bytes);
+    }
+
     @Override
     public void checkCreation(String name, boolean isQueue) throws RefusedException {
         if (access.users().hasRights()) {
             require(Right.CREATE, isQueue ? Scope.queue(name) : Scope.topic(name));
         }
+        checkRoomFor(HeapSizes.ofDestination(name));
         note("created", "destination", isQueue ? Scope.queue(name) : Scope.topic(name));
     }
 }

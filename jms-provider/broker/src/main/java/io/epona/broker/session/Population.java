@@ -1,6 +1,15 @@
 package io.epona.broker.session;
 
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapBudget.Use;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.Peer;
+import io.epona.broker.agent.RefusedException;
+import io.epona.broker.agent.ViolationException;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.users.User;
+import io.epona.protocol.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -10,6 +19,7 @@ final class Population {
     private static final long KNOWN_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Function<MessageQueue, String> finder;
+    private final HeapBudget heap;
     private int sessions;
     private int consumers;
     private long failedRequests;
@@ -18,8 +28,46 @@ final class Population {
     private long knownNs;
 
     /** @param finder describes the slowest consumer of a queue */
-    Population(Function<MessageQueue, String> finder) {
+    Population(Function<MessageQueue, String> finder, HeapBudget heap) {
         this.finder = finder;
+        this.heap = heap;
+    }
+
+    /** Who may use the last reserves of the budgets. The HTTP port connects from within the process. */
+    static boolean isAdministrator(User user, Peer peer) {
+        return user != null && user.has(User.ADMIN) || peer.remoteAddress().startsWith("vm://");
+    }
+
+    private static Use use(User user, Peer peer) {
+        return isAdministrator(user, peer) ? Use.ADMINISTRATOR : Use.CLIENT;
+    }
+
+    /** Rejects a new connection that exceeds the heap budget and its reserve. */
+    void admitConnection(User user, Peer peer) throws RefusedException {
+        if (!heap.tryCharge(use(user, peer), HeapSizes.CONNECTION)) {
+            throw heap.reject(ErrorCode.TOO_MANY_CONNECTIONS, HeapSizes.CONNECTION);
+        }
+    }
+
+    /** Likewise a session. */
+    void admitSession(Connection connection) throws RefusedException {
+        admit(connection, HeapSizes.SESSION);
+    }
+
+    /** Likewise a consumer, before anything is made for it. One of a topic may get a subscription of its own. */
+    void admitConsumer(Connection connection, boolean isOfTopic, String selector) throws RefusedException {
+        if (connection.consumerCount() >= CoreSettings.MAX_PER_CONNECTION) {
+            throw new ViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
+        }
+        admit(
+                connection,
+                HeapSizes.CONSUMER + HeapSizes.ofSelector(selector) + (isOfTopic ? HeapSizes.DESTINATION : 0));
+    }
+
+    /** Likewise anything else that ends with its connection. */
+    void admit(Connection connection, long bytes) throws RefusedException {
+        heap.charge(use(connection.user(), connection.peer()), bytes);
     }
 
     void addSessions(int count) {

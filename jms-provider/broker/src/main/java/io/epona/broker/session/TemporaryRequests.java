@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.destination.DestinationName;
@@ -30,6 +31,9 @@ public final class TemporaryRequests {
                     "too many temporary destinations: limit=" + CoreSettings.MAX_PER_CONNECTION);
         }
         DestinationName.check(name);
+        if (all().find(name, isQueue) == null) {
+            connection.population().admit(connection, HeapSizes.ofDestination(name));
+        }
         connection.temporaries().add(all().create(connection.sender(), name, isQueue));
     }
 

@@ -20,6 +20,8 @@ public final class MessageMemory {
     private static final int MIN_CLASS_SHIFT = 8;
     private static final int MAX_CLASS_SHIFT = 17;
     private static final int POOLED_PER_CLASS = 256;
+    /** Pooled arrays are not counted as used, so those of one length take this fraction of the limit at most. */
+    private static final int POOL_PARTS = 32;
 
     private final List<ArrayDeque<byte[]>> pools = new ArrayList<>();
     private final long limit;
@@ -169,7 +171,7 @@ public final class MessageMemory {
         int shift = classShift(content.length);
         if (shift <= MAX_CLASS_SHIFT && content.length == 1 << shift) {
             ArrayDeque<byte[]> pool = pools.get(shift - MIN_CLASS_SHIFT);
-            if (pool.size() < POOLED_PER_CLASS) {
+            if (pool.size() < Math.min(POOLED_PER_CLASS, limit / POOL_PARTS >> shift)) {
                 pool.addLast(content);
             }
         }

@@ -2,12 +2,10 @@ package io.epona.broker.store;
 
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -16,17 +14,20 @@ import org.agrona.collections.Long2ObjectHashMap;
  * sequence up to it is recognised here. Rebuilt from the journal. Confined to the broker's loop.
  */
 public final class Producers implements Recorded {
-    /** A client learns of a refusal when it comes; a resume repeats those that may have been lost on the way. */
-    private static final int MAX_REJECTIONS = 32_768;
-
     private static final long NOWHERE = Long.MAX_VALUE;
 
     /** What one takes in the log, roughly. */
     private static final int RECORD_LENGTH = 48;
 
+    private static final int PRODUCER_BYTES = 256;
+    private static final int RANGE_BYTES = 96;
+
     private final Long2ObjectHashMap<Progress> byId = new Long2ObjectHashMap<>();
     /** Those that no session stands for, and since when, in the order of that. */
     private final Map<Long, Long> abandoned = new LinkedHashMap<>();
+
+    /** Of the rejections of all producers. */
+    private long rangeCount;
 
     private static final class Progress {
         private long lastSequence;
@@ -34,7 +35,7 @@ public final class Producers implements Recorded {
         private long position = NOWHERE;
 
         private long rejectedPosition = NOWHERE;
-        private TreeMap<Long, ErrorCode> rejections;
+        private Rejections rejections;
         /** The first of them that the journal does not speak of yet. */
         private long firstUnrecorded = NOWHERE;
     }
@@ -86,14 +87,32 @@ public final class Producers implements Recorded {
         progress.firstUnrecorded = Math.min(progress.firstUnrecorded, sequence);
     }
 
-    private static void addRejection(Progress progress, long sequence, ErrorCode code) {
+    private void addRejection(Progress progress, long sequence, ErrorCode code) {
         if (progress.rejections == null) {
-            progress.rejections = new TreeMap<>();
+            progress.rejections = new Rejections();
         }
-        progress.rejections.put(sequence, code);
-        if (progress.rejections.size() > MAX_REJECTIONS) {
-            progress.rejections.pollFirstEntry();
+        rangeCount -= progress.rejections.rangeCount();
+        progress.rejections.add(sequence, code);
+        rangeCount += progress.rejections.rangeCount();
+    }
+
+    /** What all count against the heap budget. */
+    public long heapBytes() {
+        return (long) PRODUCER_BYTES * byId.size() + RANGE_BYTES * rangeCount;
+    }
+
+    private Progress remove(long producerId) {
+        Progress progress = byId.remove(producerId);
+        if (progress != null && progress.rejections != null) {
+            rangeCount -= progress.rejections.rangeCount();
         }
+        return progress;
+    }
+
+    /** Why a sequence of a producer was refused, null if it was not. */
+    public ErrorCode rejection(long producerId, long sequence) {
+        Progress progress = byId.get(producerId);
+        return progress == null || progress.rejections == null ? null : progress.rejections.get(sequence);
     }
 
     /**
@@ -106,7 +125,7 @@ public final class Producers implements Recorded {
             return;
         }
         for (Map.Entry<Long, ErrorCode> refusal :
-                progress.rejections.tailMap(progress.firstUnrecorded).entrySet()) {
+                progress.rejections.from(progress.firstUnrecorded).entrySet()) {
             effects.sequenceRejected(producerId, refusal.getKey(), refusal.getValue());
             progress.rejectedPosition = Math.min(progress.rejectedPosition, effects.lastPosition());
         }
@@ -116,15 +135,13 @@ public final class Producers implements Recorded {
     /** The refused sequences of a producer with their reasons, in order; of very many the latest. */
     public Map<Long, ErrorCode> rejections(long producerId) {
         Progress progress = byId.get(producerId);
-        return progress == null || progress.rejections == null
-                ? Map.of()
-                : Collections.unmodifiableMap(progress.rejections);
+        return progress == null || progress.rejections == null ? Map.of() : progress.rejections.all();
     }
 
     /** Forgets a producer; whether anything was known of it. */
     public boolean forget(long producerId) {
         abandoned.remove(producerId);
-        Progress progress = byId.remove(producerId);
+        Progress progress = remove(producerId);
         return progress != null && progress.lastSequence != 0;
     }
 
@@ -163,7 +180,7 @@ public final class Producers implements Recorded {
                 return false;
             }
             each.remove();
-            byId.remove((long) first.getKey());
+            remove(first.getKey());
             effects.producerForgotten(first.getKey());
         }
         return true;
@@ -204,7 +221,8 @@ public final class Producers implements Recorded {
     private static long recordRejections(long producerId, Progress progress, EffectWriter effects) {
         long first = NOWHERE;
         if (progress.rejections != null) {
-            for (Map.Entry<Long, ErrorCode> rejection : progress.rejections.entrySet()) {
+            for (Map.Entry<Long, ErrorCode> rejection :
+                    progress.rejections.all().entrySet()) {
                 effects.sequenceRejected(producerId, rejection.getKey(), rejection.getValue());
                 first = Math.min(first, effects.lastPosition());
             }

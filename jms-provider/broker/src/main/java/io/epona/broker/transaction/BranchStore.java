@@ -1,6 +1,8 @@
 package io.epona.broker.transaction;
 
 import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.delivery.Publisher;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.BranchEffects;
@@ -55,6 +57,14 @@ public final class BranchStore implements Recorded {
 
     public Collection<Branch> all() {
         return byXid.values();
+    }
+
+    /** Counts the branches against the heap budget, with the entries that their commits add: those cannot be rejected. */
+    public void count(HeapBudget.Tally tally) {
+        for (Branch branch : byXid.values()) {
+            tally.addClient(HeapSizes.BRANCH);
+            tally.add(branch.work().fanOutBytes());
+        }
     }
 
     public void add(Branch branch) {

@@ -36,6 +36,7 @@ public final class BranchWork {
 
     private final Map<MessageQueue, LockedMessages> consumed = new IdentityHashMap<>();
     private long memoryLength;
+    private long fanOutBytes;
     /** Whether a consumed message belongs to a group. */
     private boolean hasGroups;
 
@@ -75,6 +76,15 @@ public final class BranchWork {
     /** Takes over what is in the journal. From then on nothing must be added that is in memory. */
     public void addLarge(LargeTransaction transaction, Sender sender) {
         larges.add(new Large(transaction, sender));
+    }
+
+    /** See {@link Transaction#chargeFanOut}. */
+    void addFanOut(long bytes) {
+        fanOutBytes += bytes;
+    }
+
+    long fanOutBytes() {
+        return fanOutBytes;
     }
 
     boolean hasLarge() {
@@ -189,6 +199,7 @@ public final class BranchWork {
         larges.clear();
         consumed.clear();
         memoryLength = 0;
+        fanOutBytes = 0;
     }
 
     /** Nothing of it takes effect. */

@@ -2,6 +2,9 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
 import io.epona.broker.delivery.Returns;
 import io.epona.broker.destination.Sender;
@@ -86,6 +89,13 @@ public final class Branches {
             return new BranchAnswer(XAException.XAER_DUPID, "branch exists: xid=" + start.xid());
         }
         store.outcomes().remove(start.xid());
+        try {
+            space.throttle().heap().charge(HeapBudget.Use.CLIENT, HeapSizes.BRANCH);
+        } catch (RefusedException e) {
+            // A client may go on without waiting for this answer: its work is dropped, and the branch stays unknown.
+            session.associate(new Association(start.xid(), null, part(session, start.part()), true));
+            return new BranchAnswer(XAException.XAER_RMERR, e.code().label() + " " + e.getMessage());
+        }
         enter(session, start, create(session, start));
         return BranchAnswer.OK;
     }
@@ -213,6 +223,7 @@ public final class Branches {
             session.take(range, branch.work());
         }
         Transaction sends = session.transaction();
+        sends.chargeFanOut(branch.work().consumedCount() > 0);
         if (sends.failure() != null) {
             return refuse(branch, sends.failure(), sends.failureText());
         } else if (sends.sendCount() != end.sendCount()) {

@@ -1,5 +1,7 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.destination.Target;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.EntryChunk;
@@ -7,6 +9,7 @@ import io.epona.broker.queue.EntryGroup;
 import io.epona.broker.queue.EntryTraits;
 import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueFootprint;
 import io.epona.broker.selector.GroupReader;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
@@ -80,6 +83,16 @@ public final class LargeTransactions implements Recorded {
                 place, position, message.length(), encoded.priority(), encoded.expirationMs(), encoded.dueMs(), traits);
         if (group != EntryGroup.NONE) {
             messages.setLastGroup(encoded.priority(), group);
+        }
+    }
+
+    /** Counts those in progress against the heap budget. */
+    public void count(HeapBudget.Tally tally) {
+        for (LargeTransaction transaction : byNumber.values()) {
+            for (Part part : transaction.parts()) {
+                tally.add(HeapSizes.DESTINATION);
+                QueueFootprint.count(part.messages(), tally::add);
+            }
         }
     }
 

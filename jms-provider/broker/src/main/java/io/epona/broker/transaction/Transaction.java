@@ -1,5 +1,8 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.agent.HeapBudget.Use;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RefusedException;
 import io.epona.broker.destination.Sender;
 import io.epona.broker.destination.Target;
 import io.epona.broker.store.EffectWriter.StoredMessage;
@@ -16,6 +19,8 @@ import org.agrona.collections.LongArrayList;
 
 /** The sends of a session's transaction in progress: in memory, or in the journal if they are too many for that. */
 public final class Transaction {
+    private static final int EXACT_FAN_OUT_PARTS = 64;
+
     private final TransactionSpace space;
     private final MessageMemory memory;
     private final NioBuffer content = new NioBuffer();
@@ -27,6 +32,9 @@ public final class Transaction {
     private boolean isRestricted;
 
     private long length;
+    /** Heap for the entries that its messages become beyond one each. */
+    private long fanOutBytes;
+
     private int sendCount;
     private ErrorCode failure;
     private String failureText = "";
@@ -40,6 +48,7 @@ public final class Transaction {
         sendCount++;
         isRestricted |= target.intake() != null;
         length += message.length();
+        fanOutBytes += (long) HeapSizes.ENTRY * Math.max(0, queueCount(target, message) - 1);
         if (failure == null && large == null && (length > space.memoryLimit() || memory.isFull())) {
             if (space.canSpill() && !space.throttle().hasRoomFor(length)) {
                 fail(ErrorCode.RESOURCES_EXHAUSTED, space.throttle().describeFullDisk());
@@ -56,6 +65,27 @@ public final class Transaction {
         } else {
             slots.addLong(memory.store(message.buffer(), message.offset(), message.length()));
             targets.add(target);
+        }
+    }
+
+    /** Selectors are evaluated an extra time only where assuming that all of them match would matter. */
+    private int queueCount(Target target, StoredMessage message) {
+        boolean isExact =
+                target.isSelective() && fanOutBytes > space.throttle().heap().limit() / EXACT_FAN_OUT_PARTS;
+        return (isExact ? target.selected(message, null, new ArrayList<>()) : target.queues()).size();
+    }
+
+    /**
+     * Charges the heap budget for the copies in subscriptions that the commit adds all at once. The transaction fails if they
+     * do not fit.
+     */
+    public void chargeFanOut(boolean isConsuming) {
+        if (failure == null && fanOutBytes > 0) {
+            try {
+                space.throttle().heap().charge(isConsuming ? Use.DRAINING : Use.STORAGE, fanOutBytes);
+            } catch (RefusedException e) {
+                fail(e.code(), e.getMessage());
+            }
         }
     }
 
@@ -159,6 +189,7 @@ public final class Transaction {
 
     /** Hands its sends over to a branch. */
     void moveTo(BranchWork work, Sender sender) {
+        work.addFanOut(fanOutBytes);
         for (int i = 0; i < slots.size(); i++) {
             work.addSent(slots.getLong(i), new BranchWork.Send(targets.get(i), sender));
         }
@@ -174,6 +205,7 @@ public final class Transaction {
     public void clear() {
         releaseAll();
         length = 0;
+        fanOutBytes = 0;
         isRestricted = false;
         sendCount = 0;
         failure = null;

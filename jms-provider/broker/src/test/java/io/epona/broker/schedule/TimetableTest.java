@@ -97,7 +97,7 @@ class TimetableTest {
         };
         timetable = new Timetable(
                 loop,
-                new Throttle(journal, state.stores().memory(), true),
+                new Throttle(journal, state.stores().memory(), settings, () -> nowMs),
                 () -> nowMs,
                 new Timetable.State(
                         state.schedules(),

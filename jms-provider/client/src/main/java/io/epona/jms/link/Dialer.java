@@ -116,7 +116,9 @@ final class Dialer {
                 dial(attempt);
             } else {
                 reasons.add(target + " (" + reason.text() + ")");
-                code = reason.code() == ErrorCode.TLS_FAILED ? reason.code() : code;
+                boolean isRejection =
+                        reason.code() == ErrorCode.TLS_FAILED || reason.code() == ErrorCode.TOO_MANY_CONNECTIONS;
+                code = isRejection ? reason.code() : code;
                 next();
             }
         }

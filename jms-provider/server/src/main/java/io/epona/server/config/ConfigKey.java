@@ -94,6 +94,13 @@ public enum ConfigKey {
     /** Connections. */
     MAX_CONNECTIONS(
             "limits.connections", "10000", ValueRule.number(1, 1_000_000, ""), "how many clients are served at a time"),
+    /** Heap budget. */
+    MAX_HEAP(
+            "limits.heap",
+            "0",
+            ValueRule.number(0, 1L << 50, "bytes"),
+            "of heap for backlogs, destinations and clients, beyond which producers are rejected, see"
+                    + " [sizing](sizing.md); 0: half of the heap"),
     /** Memory. */
     MAX_MEMORY(
             "limits.memory",

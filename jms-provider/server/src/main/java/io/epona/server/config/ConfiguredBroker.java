@@ -2,6 +2,7 @@ package io.epona.server.config;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.Limits;
 import io.epona.protocol.Durability;
 import io.epona.protocol.tls.ServerTls;
@@ -37,6 +38,9 @@ public final class ConfiguredBroker {
         } else {
             builder.dataDirectory(
                     Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize());
+        }
+        if (configuration.number(ConfigKey.MAX_HEAP) != 0) {
+            builder.budgets(Budgets.ofProcess().withHeap(configuration.number(ConfigKey.MAX_HEAP)));
         }
         if (configuration.has(ConfigKey.USERS)) {
             builder.users(Path.of(configuration.text(ConfigKey.USERS)));

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -27,6 +28,8 @@ public record Finding(String subject, String problem, String remedy) {
     private static final long STANDSTILL_MS = Duration.ofMinutes(5).toMillis();
     /** With less than so many files of the journal, the disk is about to be full. */
     private static final int FEW_SEGMENTS = 8;
+
+    private static final double NEAR_BUDGET = 0.8;
 
     /** What may happen at a limit that senders notice. */
     private static final Set<Object> KEEPING_OUT = Set.of("block", "refuse");
@@ -64,6 +67,7 @@ public record Finding(String subject, String problem, String remedy) {
                     "of messages is used up: bytes=" + memory,
                     "consume non-persistent messages, or raise limits.memory"));
         }
+        addBudgets(status, findings);
         long branchMs = number(status, "oldestPreparedMs");
         if (branchMs > OLD_BRANCH_MS) {
             findings.add(new Finding(
@@ -71,6 +75,27 @@ public record Finding(String subject, String problem, String remedy) {
                     "wait for a decision: count=" + number(status, "preparedBranches") + " longest=" + time(branchMs),
                     "start their transaction manager, or decide them: epona tx list"));
         }
+    }
+
+    private static void addBudgets(Map<String, Object> status, List<Finding> findings) {
+        nearBudget(status, "heapBudgetUsedBytes", "heapBudgetBytes")
+                .ifPresent(text -> findings.add(new Finding(
+                        "heap", text, "consume or purge messages, delete unused destinations, or raise -Xmx")));
+        nearBudget(status, "socketBufferBytes", "socketBufferBudgetBytes")
+                .ifPresent(text -> findings.add(
+                        new Finding("direct memory", text, "look for slow clients, or raise -XX:MaxDirectMemorySize")));
+        nearBudget(status, "sockets", "socketBudget")
+                .ifPresent(text ->
+                        findings.add(new Finding("open files", text, "close unused connections, or raise ulimit -n")));
+    }
+
+    /** Empty also for an older broker, which reports no budgets. */
+    private static Optional<String> nearBudget(Map<String, Object> status, String usedKey, String budgetKey) {
+        long used = number(status, usedKey);
+        long budget = number(status, budgetKey);
+        return budget == 0 || used < budget * NEAR_BUDGET
+                ? Optional.empty()
+                : Optional.of("near the budget: " + usedKey + "=" + used + " " + budgetKey + "=" + budget);
     }
 
     private static Finding ofSlow(String destination, List<Map<String, Object>> slow) {

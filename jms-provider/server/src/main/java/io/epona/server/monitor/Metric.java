@@ -106,6 +106,37 @@ public enum Metric {
     HEAP(Of.BROKER, "heap_bytes", "heapBytes", "of the JVM's heap that are used"),
     /** Its limit. */
     HEAP_LIMIT(Of.BROKER, "heap_limit_bytes", "heapLimitBytes", "to which the heap may grow"),
+    /** Estimated heap. */
+    HEAP_BUDGET_USED(
+            Of.BROKER,
+            "heap_budget_used_bytes",
+            "heapBudgetUsedBytes",
+            "that the broker estimates its state to take of the heap"),
+    /** Its budget. */
+    HEAP_BUDGET(
+            Of.BROKER, "heap_budget_bytes", "heapBudgetBytes", "at which producers and new destinations are rejected"),
+    /** Rejected for it. */
+    HEAP_BUDGET_REJECTIONS(
+            Of.BROKER,
+            "heap_budget_rejections_total",
+            "heapBudgetRejections",
+            "requests and messages that did not fit into the heap budget"),
+    /** Direct memory of sockets. */
+    SOCKET_BUFFERS(
+            Of.BROKER,
+            "socket_buffer_bytes",
+            "socketBufferBytes",
+            "of direct memory for frames that are partly received or not sent yet"),
+    /** Its budget. */
+    SOCKET_BUFFER_BUDGET(
+            Of.BROKER,
+            "socket_buffer_budget_bytes",
+            "socketBufferBudgetBytes",
+            "that these may take, half in each direction"),
+    /** Sockets. */
+    SOCKETS(Of.BROKER, "sockets", "sockets", "TCP connections of clients"),
+    /** Their budget. */
+    SOCKET_BUDGET(Of.BROKER, "socket_budget", "socketBudget", "at which further ones are rejected"),
     /** Journal. */
     JOURNAL(Of.BROKER, "journal_bytes", "journalBytes", "of the log"),
     /** Its live part. */

@@ -1,0 +1,19 @@
+package io.epona.broker.core;
+
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.destination.DestinationCensus;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.session.Connections;
+
+/** All that counts against the heap budget. Delivery traces and branch outcomes have bounds of their own. Event loop only. */
+record HeapCensus(BrokerState state, Connections connections) implements HeapBudget.Census {
+    @Override
+    public void count(HeapBudget.Tally tally) {
+        DestinationCensus.count(state.destinations(), tally);
+        connections.count(tally);
+        state.large().count(tally);
+        state.branches().count(tally);
+        state.schedules().all().forEach(schedule -> tally.add(schedule.heapBytes()));
+        tally.addClient(state.producers().heapBytes());
+    }
+}
