@@ -257,4 +257,25 @@
     <sbe:message name="SegmentsDropped" id="55" sinceVersion="7">
         <field name="position" id="1" type="int64" />
     </sbe:message>
+    <!-- For readers of history: messages were rescheduled to these due times (0: at once), or cancelled (-1). -->
+    <sbe:message name="HistoryRescheduled" id="60" sinceVersion="7">
+        <group name="messages" id="1" dimensionType="groupSizeEncoding">
+            <field name="number" id="1" type="int64" />
+            <field name="dueMs" id="2" type="int64" />
+        </group>
+    </sbe:message>
+    <!-- For readers of history: messages to this name with numbers up to this one belong to a deleted destination. -->
+    <sbe:message name="HistoryDeleted" id="61" sinceVersion="7">
+        <field name="lastMessage" id="1" type="int64" />
+        <field name="kind" id="2" type="Kind" />
+        <data name="name" id="3" type="shortText" />
+    </sbe:message>
+    <!-- For readers of history: a large transaction has delivered messages with numbers up to this one to these destinations. -->
+    <sbe:message name="HistoryCommitted" id="62" sinceVersion="7">
+        <field name="transaction" id="1" type="int64" />
+        <field name="lastMessage" id="2" type="int64" />
+        <group name="destinations" id="3" dimensionType="groupSizeEncoding">
+            <field name="destination" id="1" type="uint32" />
+        </group>
+    </sbe:message>
 </sbe:messageSchema>

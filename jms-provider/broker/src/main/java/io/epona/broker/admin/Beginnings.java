@@ -3,7 +3,6 @@ package io.epona.broker.admin;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.RefusedException;
-import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.index.IndexedLog;
@@ -21,6 +20,7 @@ import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.text.Beginning;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.LocateMessageDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -37,7 +37,6 @@ public final class Beginnings implements RequestHandler {
     private static final int TASKS = 512;
 
     private final BrokerState state;
-    private final Deliveries deliveries;
     private final Latecomers latecomers;
     private final IndexedLog log;
     private final boolean isDurable;
@@ -48,14 +47,12 @@ public final class Beginnings implements RequestHandler {
     /** @param isDurable whether there is a log on disk */
     public Beginnings(
             BrokerState state,
-            Deliveries deliveries,
             Latecomers latecomers,
             IndexedLog log,
             boolean isDurable,
             BrokerLoop loop,
             Answers answers) {
         this.state = state;
-        this.deliveries = deliveries;
         this.latecomers = latecomers;
         this.log = log;
         this.isDurable = isDurable;
@@ -146,10 +143,13 @@ public final class Beginnings implements RequestHandler {
 
         private void step() {
             try {
-                past = past == null ? new PastMessages(log, after, Sought.messageId(messageId)).includeCopies(0) : past;
+                past = past == null
+                        ? new PastMessages(log, state.history(), after, Sought.messageId(messageId)).includeCopies(0)
+                        : past;
                 boolean isFound = !past.isLost() && find();
                 taskCount++;
                 if (isFound || past.isLost() || past.isAtEnd() || taskCount == TASKS) {
+                    past.close();
                     MessageSweeps.Outcome outcome = new MessageSweeps.Outcome(isFound ? 1 : 0, 0);
                     long number = isFound ? past.found() : past.number();
                     MessageSweeps.Place place = new MessageSweeps.Place(number, 0, number);
@@ -187,24 +187,41 @@ public final class Beginnings implements RequestHandler {
             DurableSubscription subscription = require(clientId, name);
             Scope topic = Scope.topic(subscription.topic().name());
             connection.permissions().require(Right.ADMINISTER, topic);
-            PastMessages past =
-                    answers.containment().get(connection, () -> latecomers.find(subscription.topic(), from));
             if (!subscription.queue().isIdle()
-                    || !subscription.queue().awaitedHolders().isEmpty()) {
+                    || !subscription.queue().awaitedHolders().all().isEmpty()) {
                 throw new RefusedException(
                         ErrorCode.SUBSCRIPTION_IN_USE,
                         "close its consumers first: " + subscription.key().describe() + " consumers="
                                 + subscription.queue().consumerCount() + " inFlight="
                                 + subscription.queue().lockedCount());
             }
-            deliveries.discard(subscription.queue());
-            latecomers.restart(subscription, past);
+            long after = answers.containment().get(connection, () -> latecomers.locate(subscription.topic(), from));
+            if (from == Beginning.NOW) {
+                latecomers.seekToEnd(subscription);
+                answers.doneWhenDurable(connection, request);
+            } else {
+                int generation = connection.generation();
+                latecomers.seek(subscription, after, from != Beginning.OLDEST, gap -> {
+                    // On another socket the client asks again.
+                    if (connection.generation() == generation) {
+                        answerSeek(connection, request, gap);
+                    }
+                });
+            }
             connection
                     .permissions()
                     .note("sought", "destination", topic, "clientId", clientId, "subscription", name, "from", from);
-            answers.doneWhenDurable(connection, request);
         } catch (RefusedException e) {
             answers.refuse(connection, request, e);
+        }
+    }
+
+    /** @param gap why history is missing, null if none is */
+    private void answerSeek(Connection connection, long request, String gap) {
+        if (gap == null) {
+            answers.doneWhenDurable(connection, request);
+        } else {
+            answers.refuse(connection, request, ErrorCode.ILLEGAL_STATE, "seek is incomplete: cause=" + gap);
         }
     }
 

@@ -35,6 +35,7 @@ final class DestinationDeletion {
                             + queue.messageCount() + " inFlight=" + queue.lockedCount() + " prepared=" + preparedCount);
         }
         long count = empty(queue);
+        state.history().onDeleted(true, queue.name(), state.publisher().takeNumber());
         state.destinations().deleteQueue(queue);
         return count;
     }
@@ -74,6 +75,7 @@ final class DestinationDeletion {
             count += queue.messageCount();
             connections.dropConsumers(queue);
         }
+        state.history().onDeleted(false, topic.name(), state.publisher().takeNumber());
         state.destinations().deleteTopic(topic);
         deliveries.traffic().forgetTopic(topic.name());
         return count;

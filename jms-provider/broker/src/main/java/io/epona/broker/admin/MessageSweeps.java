@@ -8,6 +8,7 @@ import io.epona.broker.delivery.Expiry;
 import io.epona.broker.destination.Requester;
 import io.epona.broker.destination.Selectors;
 import io.epona.broker.destination.Target;
+import io.epona.broker.history.History;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryFilter;
 import io.epona.broker.queue.EntryTraits;
@@ -180,6 +181,9 @@ final class MessageSweeps {
             int limit = Math.min(MAX_MESSAGES, sweep.limit());
             answers.containment()
                     .check(connection, () -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
+            if (sweep.isOfDelayed()) {
+                amendHistory(queue, sweep.dueMs() < 0 ? History.CANCELLED : sweep.dueMs());
+            }
             if (sweep.isOfDelayed() && sweep.dueMs() >= 0) {
                 reschedule(queue, sweep.dueMs());
             } else if (sweep.target() == null) {
@@ -260,13 +264,28 @@ final class MessageSweeps {
         return !isInFlight;
     }
 
+    /** In one group with the record that reschedules or removes the messages. */
+    private void amendHistory(MessageQueue queue, long dueMs) {
+        LongArrayList numbers = new LongArrayList();
+        for (int i = 0; i < foundChunks.size(); i++) {
+            if (isPersistent(queue, foundChunks.get(i), foundIndexes.getInt(i))) {
+                numbers.addLong(foundChunks.get(i).number(foundIndexes.getInt(i)));
+            }
+        }
+        state.history().onRescheduled(numbers, dueMs);
+    }
+
+    private static boolean isPersistent(MessageQueue queue, EntryChunk chunk, int index) {
+        return queue.isDurable() && chunk.position(index) >= 0 && !EntryTraits.isSpilled(chunk.traits(index));
+    }
+
     /** The journal hears of it as of messages that came back and wait for their next delivery. */
     private void reschedule(MessageQueue queue, long dueMs) {
         returned.clear();
         for (int i = 0; i < foundChunks.size(); i++) {
             EntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
-            if (queue.isDurable() && chunk.position(index) >= 0 && !EntryTraits.isSpilled(chunk.traits(index))) {
+            if (isPersistent(queue, chunk, index)) {
                 returned.add(chunk.number(index), chunk.deliveryCount(index), dueMs);
             }
             Rescheduling.moveTo(queue, chunk, index, dueMs);
@@ -303,7 +322,7 @@ final class MessageSweeps {
             EntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
             boolean wasInJournal = chunk.position(index) >= 0;
-            StoredMessage moved = rewriter.toQueue(deliveries.stored(chunk, index), targetName);
+            StoredMessage moved = rewriter.toQueue(deliveries.stored(chunk, index), targetName, chunk.dueMs(index));
             state.publisher().publish(target, moved, null, null, !wasInJournal);
             removed.clear();
             deliveries.traffic().history().onLeft(queue, chunk.number(index), "moved");

@@ -11,6 +11,7 @@ import io.epona.broker.effects.MessagesReturnedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.index.IndexedLog;
+import io.epona.broker.index.LogPins;
 import io.epona.broker.index.LogWalk;
 import io.epona.broker.index.ReadBudget;
 import io.epona.broker.index.Sought;
@@ -43,6 +44,7 @@ final class MessageTrace {
     private final Deliveries deliveries;
     private final byte[] id;
     private final IndexedLog log;
+    private final LogPins.Pin pin;
     private final long end;
     private final ReadBudget budget = new ReadBudget();
     private final RecordView record = new RecordView();
@@ -61,6 +63,7 @@ final class MessageTrace {
     private final Map<QueueName, Memory> lastMemories = new HashMap<>();
 
     private final Queue<Row> rows = new ArrayDeque<>();
+    private boolean isReplayed;
     private Sought sought;
     private LogWalk walk;
     /** Where a large transaction has sent the message. */
@@ -76,7 +79,8 @@ final class MessageTrace {
         this.id = messageId.getBytes(StandardCharsets.UTF_8);
         this.end = log.journal().durablePosition();
         this.sought = Sought.messageId(messageId);
-        this.walk = log.walk(log.journal().oldestPosition(), end, sought);
+        this.pin = log.pins().newPin();
+        this.walk = pin.walk(log.journal().oldestPosition(), end, sought);
     }
 
     boolean isAtEnd() {
@@ -84,7 +88,7 @@ final class MessageTrace {
     }
 
     boolean isLost() {
-        return walk.position() < log.journal().oldestPosition();
+        return !walk.isAtEnd() && walk.position() < log.journal().oldestPosition();
     }
 
     /** Reads so much of the log, and adds what it says of the message. */
@@ -101,8 +105,13 @@ final class MessageTrace {
             } else if (walk.isAtEnd()) {
                 remember(Long.MAX_VALUE);
             } else {
-                return;
+                break;
             }
+        }
+        if (walk.isAtEnd()) {
+            pin.release();
+        } else {
+            pin.renew(walk.position());
         }
     }
 
@@ -116,7 +125,7 @@ final class MessageTrace {
             memories.clear();
             memories.addAll(all);
             sought = sought.orNumber(number);
-            walk = log.walk(walk.position(), end, sought);
+            walk = pin.walk(walk.position(), end, sought);
         }
         return isNew;
     }
@@ -169,7 +178,11 @@ final class MessageTrace {
             } else {
                 tell("kept", destination(), "came earlier than the log goes back");
             }
+        } else if (!isReplayed && replayed.valueOf(encoded) != null) {
+            // A subscription's copy keeps the number.
+            tell("replayed", destination(), "");
         }
+        isReplayed |= replayed.valueOf(encoded) != null;
     }
 
     private Scope destination() {

@@ -3,6 +3,7 @@ package io.epona.broker.admin;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.delivery.Publisher;
 import io.epona.broker.destination.Selectors;
+import io.epona.broker.history.History;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
@@ -32,12 +33,14 @@ final class PastReport implements Report {
 
     private final Publisher publisher;
     private final IndexedLog log;
+    private final History history;
     private final boolean isDurable;
     private final OpenSearches<Search> searches = new OpenSearches<>();
     private final EncodedMessage encoded = new EncodedMessage();
 
     /** @param isDurable whether there is a log on disk */
-    PastReport(Publisher publisher, IndexedLog log, boolean isDurable) {
+    PastReport(Publisher publisher, IndexedLog log, History history, boolean isDurable) {
+        this.history = history;
         this.publisher = publisher;
         this.log = log;
         this.isDurable = isDurable;
@@ -86,14 +89,12 @@ final class PastReport implements Report {
             long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words[1])));
             long to = TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words[2]));
             Selector selector = Selectors.parse(words.length < WORDS ? "" : words[WORDS - 1]);
-            PastMessages past = new PastMessages(log, after, log.sought(selector)).includeCopies(after);
+            PastMessages past = new PastMessages(log, history, after, log.sought(selector)).includeCopies(after);
             return new Search(destination, to == 0 ? Long.MAX_VALUE : to, selector, past);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
                     "not a destination or *, two times in ms and a selector: about=\"" + about + '"');
-        } catch (JournalFailedException e) {
-            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }
     }
 

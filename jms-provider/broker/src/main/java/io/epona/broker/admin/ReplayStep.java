@@ -8,20 +8,14 @@ import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Requester;
 import io.epona.broker.destination.Target;
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
-import io.epona.broker.past.PastMessages;
-import io.epona.broker.selector.Selector;
+import io.epona.broker.past.HistoryReader;
 import io.epona.broker.session.Connection;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.Origin;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRecord;
 import io.epona.broker.store.MessageRewriter;
-import io.epona.broker.users.Scope;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
-import java.nio.charset.StandardCharsets;
 
 /**
  * What one request does of a replay: reads some of the log and publishes what is wanted, in tasks of the loop so short that
@@ -41,11 +35,8 @@ final class ReplayStep implements Throttle.Waiter {
     private final Connection connection;
     private final int generation;
     private final Wanted wanted;
-    private final byte[] source;
-    private final Selector selector;
-    private final PastMessages past;
+    private final HistoryReader past;
     private final long last;
-    private final EncodedMessage encoded = new EncodedMessage();
     private final MessageRewriter rewriter = new MessageRewriter();
     private int taskCount;
     private long count;
@@ -54,24 +45,14 @@ final class ReplayStep implements Throttle.Waiter {
     /**
      * Begins when it is scheduled.
      *
-     * @param selector null for all
      * @param last the number of the last message that may come again
      */
-    ReplayStep(
-            Means means,
-            Replays replays,
-            Connection connection,
-            Wanted wanted,
-            Selector selector,
-            PastMessages past,
-            long last) {
+    ReplayStep(Means means, Replays replays, Connection connection, Wanted wanted, HistoryReader past, long last) {
         this.means = means;
         this.replays = replays;
         this.connection = connection;
         this.generation = connection.generation();
         this.wanted = wanted;
-        this.source = wanted.source().name().getBytes(StandardCharsets.UTF_8);
-        this.selector = selector;
         this.past = past;
         this.last = last;
     }
@@ -119,12 +100,14 @@ final class ReplayStep implements Throttle.Waiter {
             Target target = requireTarget();
             means.state().effects().patient(true).run(() -> publishSome(target));
         } catch (RefusedException e) {
+            past.close();
             end();
             refuse(e);
             return;
         } catch (JournalFailedException e) {
+            past.close();
             end();
-            refuse(new RefusedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage()));
+            refuse(new RefusedException(ErrorCode.ILLEGAL_STATE, "replay is incomplete: cause=" + e.getMessage()));
             return;
         }
         taskCount++;
@@ -142,11 +125,8 @@ final class ReplayStep implements Throttle.Waiter {
     }
 
     private Target requireTarget() throws RefusedException {
-        if (past.isLost()) {
-            throw new RefusedException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "messages went from the log before they came again: replay=" + wanted.replay());
-        } else if (means.state().destinations().findQueue(wanted.target()) == null) {
+        replays.requireSource(wanted);
+        if (means.state().destinations().findQueue(wanted.target()) == null) {
             throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + wanted.target());
         } else if (means.throttle().isDiskFull() || !means.throttle().hasRoomFor(TASK_LENGTH)) {
             throw new RefusedException(
@@ -161,22 +141,13 @@ final class ReplayStep implements Throttle.Waiter {
         EffectWriter effects = means.state().effects();
         past.refill(TASK_LENGTH);
         while (past.next(last)) {
-            MessageRecord message = past.message();
-            if (isWanted(message)) {
-                StoredMessage found = new StoredMessage(message.buffer(), message.offset(), message.length());
-                StoredMessage copy = rewriter.toQueueAgain(found, wanted.target());
-                Origin origin = new Origin(wanted.replay(), past.number());
-                means.state().publisher().publish(target, copy, null, origin, true);
-                means.state().producers().advance(wanted.replay(), past.number(), effects.lastPosition());
-                count++;
-            }
+            StoredMessage copy = rewriter.toQueueAgain(past.message(), wanted.target(), past.dueMs(replays.nowMs()));
+            Origin origin = new Origin(wanted.replay(), past.number());
+            means.state().publisher().publish(target, copy, null, origin, true);
+            means.state().producers().advance(wanted.replay(), past.number(), effects.lastPosition());
+            count++;
         }
-    }
-
-    private boolean isWanted(MessageRecord message) {
-        return encoded.wrap(message.buffer(), message.offset(), message.length())
-                && encoded.isForQueue() == (wanted.source().kind() == Scope.Kind.QUEUE)
-                && encoded.has(Part.DESTINATION, source)
-                && (selector == null || selector.matches(message.buffer(), message.offset(), message.length()));
+        // The pin moves on also where nothing was wanted, so a replay that is resumed must not need that part again.
+        replays.notePassed(wanted.replay(), past.isAtEnd() ? last : past.number());
     }
 }

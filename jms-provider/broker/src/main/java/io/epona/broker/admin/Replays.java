@@ -4,10 +4,12 @@ import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
+import io.epona.broker.destination.Requester;
 import io.epona.broker.destination.Selectors;
+import io.epona.broker.destination.Target;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.index.IndexedLog;
-import io.epona.broker.past.PastMessages;
+import io.epona.broker.past.HistoryReader;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.selector.Selector;
 import io.epona.broker.session.Answers;
@@ -17,9 +19,6 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.store.Producers;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
-import io.epona.journal.Journal;
-import io.epona.journal.JournalFailedException;
-import io.epona.journal.JournalSegment;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -49,7 +48,6 @@ public final class Replays implements RequestHandler {
     private final Means means;
     private final IndexedLog log;
     private final boolean isDurable;
-    private final Journal journal;
     private final EpochClock clock;
     private final AdministrationFrames frames = new AdministrationFrames();
     private final Map<Long, ReplayStep> steps = new HashMap<>();
@@ -67,7 +65,6 @@ public final class Replays implements RequestHandler {
         this.means = means;
         this.log = log;
         this.isDurable = isDurable;
-        this.journal = log.journal();
         this.clock = clock;
     }
 
@@ -75,9 +72,9 @@ public final class Replays implements RequestHandler {
     public record Means(BrokerState state, Throttle throttle, BrokerLoop loop, Answers answers) {}
 
     /** How far a replay is, and for which selector it has looked. */
-    private record Place(String selector, PastMessages past) {
+    private record Place(Scope source, String selector, HistoryReader past) {
         boolean isFor(Wanted wanted) {
-            return selector.equals(wanted.selector()) && !past.isLost();
+            return source.equals(wanted.source()) && selector.equals(wanted.selector());
         }
     }
 
@@ -128,7 +125,7 @@ public final class Replays implements RequestHandler {
             } else if (isKnown(name.replay())) {
                 answer(connection, wanted.request(), 1, new MessageSweeps.Place(name.replay(), 0, 0), false);
             } else {
-                begin(connection, wanted, name);
+                begin(connection, wanted, selector, name);
             }
         } catch (RefusedException e) {
             means.answers().refuse(connection, wanted.request(), e);
@@ -172,7 +169,8 @@ public final class Replays implements RequestHandler {
         return replay != 0 && producers.lastSequence(replay) != 0 && producers.lastSequence(endOf(replay)) != 0;
     }
 
-    private void begin(Connection connection, Wanted wanted, ReplayName name) throws RefusedException {
+    private void begin(Connection connection, Wanted wanted, Selector selector, ReplayName name)
+            throws RefusedException {
         long nowMs = clock.time();
         if (!isDurable) {
             throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
@@ -184,11 +182,12 @@ public final class Replays implements RequestHandler {
                     ErrorCode.ILLEGAL_STATE,
                     "replay ends before it begins: from=" + text(wanted.fromMs()) + " to=" + text(wanted.toMs()));
         }
-        requireKept(wanted.fromMs());
-        Producers producers = means.state().producers();
-        long replay = means.state().publisher().takeNumber();
         // No producer has a sequence of 0.
         long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(wanted.fromMs()));
+        HistoryReader past = open(wanted, selector, after);
+        Producers producers = means.state().producers();
+        long replay = means.state().publisher().takeNumber();
+        places.put(replay, new Place(wanted.source(), wanted.selector(), past));
         long last = wanted.toMs() == 0 ? replay : TimeUnit.MILLISECONDS.toMicros(wanted.toMs());
         note(replay, after);
         note(endOf(replay), Math.min(replay, last));
@@ -222,12 +221,35 @@ public final class Replays implements RequestHandler {
         return Instant.ofEpochMilli(timeMs).toString();
     }
 
-    private void requireKept(long fromMs) throws RefusedException {
-        JournalSegment oldest = journal.segment(journal.oldestPosition());
-        if (oldest.basePosition() > 0 && fromMs < oldest.createdMs()) {
-            throw new RefusedException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "messages of that time are gone: from=" + text(fromMs) + " oldest=" + text(oldest.createdMs()));
+    private HistoryReader open(Wanted wanted, Selector selector, long after) throws RefusedException {
+        Target source =
+                means.state().destinations().target(wanted.source().name(), isOfQueue(wanted), Requester.BROKER);
+        HistoryReader.requireComplete(means.state().history(), source, after);
+        return new HistoryReader(log, means.state().history(), source, selector, after);
+    }
+
+    private static boolean isOfQueue(Wanted wanted) {
+        return wanted.source().kind() == Scope.Kind.QUEUE;
+    }
+
+    /** Rejects a replay whose source was deleted since it began, even if there is another of that name. */
+    void requireSource(Wanted wanted) throws RefusedException {
+        if (means.state()
+                        .history()
+                        .deletedUpTo(isOfQueue(wanted), wanted.source().name())
+                > wanted.replay()) {
+            throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + wanted.source());
+        }
+    }
+
+    long nowMs() {
+        return clock.time();
+    }
+
+    /** Records that a replay has dealt with the messages up to a number. */
+    void notePassed(long replay, long number) {
+        if (number > means.state().producers().lastSequence(replay)) {
+            note(replay, number);
         }
     }
 
@@ -262,31 +284,25 @@ public final class Replays implements RequestHandler {
         producers.abandon(wanted.replay(), clock.time());
         producers.abandon(endOf(wanted.replay()), clock.time());
         Place place = places.remove(wanted.replay());
-        PastMessages past;
-        if (place != null && place.isFor(wanted)) {
-            past = place.past();
-        } else {
-            long after = Math.max(replayed, wanted.after());
-            requireKept(TimeUnit.MICROSECONDS.toMillis(after));
-            past = find(after, selector);
+        long after = Math.max(replayed, wanted.after());
+        if (after >= last) {
+            if (place != null) {
+                place.past().close();
+            }
+            answer(connection, wanted.request(), 0, new MessageSweeps.Place(wanted.replay(), 0, after), true);
+            return;
         }
-        ReplayStep step = new ReplayStep(means, this, connection, wanted, selector, past, last);
+        requireSource(wanted);
+        HistoryReader past = place != null && place.isFor(wanted) ? place.past() : open(wanted, selector, after);
+        ReplayStep step = new ReplayStep(means, this, connection, wanted, past, last);
         steps.put(wanted.replay(), step);
         step.schedule();
     }
 
-    private PastMessages find(long after, Selector selector) throws RefusedException {
-        try {
-            return new PastMessages(log, after, log.sought(selector));
-        } catch (JournalFailedException e) {
-            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
-        }
-    }
-
     /** A step has done what it does in one go; its client waits to hear of that. */
-    void onDone(Connection connection, Wanted wanted, long count, PastMessages past) {
+    void onDone(Connection connection, Wanted wanted, long count, HistoryReader past) {
         if (!past.isAtEnd()) {
-            places.put(wanted.replay(), new Place(wanted.selector(), past));
+            places.put(wanted.replay(), new Place(wanted.source(), wanted.selector(), past));
         }
         MessageSweeps.Place place = new MessageSweeps.Place(wanted.replay(), 0, past.number());
         answer(connection, wanted.request(), count, place, past.isAtEnd());

@@ -66,7 +66,7 @@ public final class Reports implements RequestHandler {
         byName.put("browsableQueue", new BrowsableQueueReport(state.destinations()));
         byName.put("schedules", new ScheduleReport(subjects.timetable()));
         byName.put("delayedMessages", new DelayedReport(state.destinations(), deliveries));
-        byName.put("pastMessages", new PastReport(state.publisher(), log, isDurable));
+        byName.put("pastMessages", new PastReport(state.publisher(), log, state.history(), isDurable));
         byName.put("messageTrace", new TraceReport(state.destinations(), deliveries, log, isDurable));
         byName.put(
                 "destinations",

@@ -152,7 +152,7 @@ public final class BrokerCore {
                 state,
                 deliveries,
                 space(settings, state, reader, throttle));
-        this.latecomers = new Latecomers(loop, state, throttle, log, clock, settings.isDurable());
+        this.latecomers = new Latecomers(loop, state, deliveries, throttle, log, clock, settings.isDurable());
         this.temporaryRequests = new TemporaryRequests(state.destinations(), deliveries);
         this.gathering = new Gathering(service.confirmations(), loop);
         this.connections = new Connections(service);
@@ -163,7 +163,7 @@ public final class BrokerCore {
         List<Recorded> recorded = new ArrayList<>(state.recorded());
         recorded.add(connections);
         RetainedLog retained = new RetainedLog(journal, policies, clock);
-        retained.keepFor(latecomers::position);
+        retained.keepFor(log.pins()::oldest, state);
         this.reclaim = new Reclaim(journal, state, recorded, retained);
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
         this.audit = new BrokerAudit(state, journal, recovery.nameless());
@@ -190,7 +190,7 @@ public final class BrokerCore {
                 List.of(
                         new Administration(state, deliveries, throttle, loop, service.access(), connections, answers),
                         new Replays(new Replays.Means(state, throttle, loop, answers), log, isDurable, clock),
-                        new Beginnings(state, deliveries, latecomers, log, isDurable, loop, answers),
+                        new Beginnings(state, latecomers, log, isDurable, loop, answers),
                         new ScheduleRequests(state, timetable, answers),
                         new BranchRequests(branches, completion, loop, answers),
                         new Reports(subjects, service.settings(), service.access(), answers, clock)));

@@ -148,7 +148,7 @@ public final class DeadLetters {
         reader.read(chunk.position(index));
         StoredMessage message = new StoredMessage(reader.buffer(), reader.offset(), reader.length());
         describe(queue, chunk, index, message, properties);
-        StoredMessage copy = rewriter.toQueue(message, target.name(), properties);
+        StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
         publisher.store(List.of(target), copy, null, !Removal.isRecorded(queue, chunk, index));
         removed.clear();
         removal.remove(queue, chunk, index, removed);

@@ -271,7 +271,7 @@ public final class Deliveries {
             traffic.onRedelivered(MessageQueue.of(chunk));
         }
         message.read(chunk.position(index));
-        message.show(rewriter.thereAgain(new StoredMessage(message.buffer(), message.offset(), message.length())));
+        message.show(rewriter.thereAgain(new StoredMessage(message.buffer(), message.offset(), message.length()), 0));
         return message;
     }
 

@@ -3,6 +3,7 @@ package io.epona.broker.delivery;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.Rescheduling;
 import io.epona.broker.store.EffectWriter;
 import io.epona.protocol.Durability;
 import org.agrona.collections.LongArrayList;
@@ -41,7 +42,7 @@ public final class Expiry implements EntryVisitor {
                 // The message has gone to the expiry queue.
             }
             case TO_BE_DROPPED -> removal.remove(queue, chunk, index, dropped);
-            case TO_BE_KEPT -> queue.keepExpired(chunk, index, nowMs + RETRY_MS);
+            case TO_BE_KEPT -> Rescheduling.keepExpired(queue, chunk, index, nowMs + RETRY_MS);
             default -> throw new IllegalStateException("queue=" + queue.name());
         }
     }

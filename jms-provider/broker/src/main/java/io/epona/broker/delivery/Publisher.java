@@ -10,6 +10,7 @@ import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
 import io.epona.broker.queue.EntryGroup;
 import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.queue.Insertion;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.selector.GroupReader;
 import io.epona.broker.store.EffectWriter;
@@ -37,8 +38,6 @@ public final class Publisher {
     /** Of a message that is in one queue. */
     private static final IntArrayList NO_DELIVERIES = new IntArrayList(new int[1], 1, 0);
 
-    private static final LongArrayList AT_ONCE = new LongArrayList(new long[1], 1, 0);
-
     private final Destinations destinations;
     private final EffectWriter effects;
     private final MessageMemory memory;
@@ -49,6 +48,7 @@ public final class Publisher {
     /** The message that {@link #encoded} looks at. */
     private StoredMessage read;
 
+    private final LongArrayList againDueMs = new LongArrayList(new long[1], 1, 0);
     private final IntArrayList durableTargets = new IntArrayList();
     private final List<MessageQueue> selected = new ArrayList<>();
     private final EpochClock clock;
@@ -233,49 +233,50 @@ public final class Publisher {
     }
 
     /**
-     * Puts a copy of a message of the past into a subscription, ready at once. It does not count as one that comes to its topic:
-     * the log speaks of it as of what reclaim has copied.
+     * Puts a copy of a message of the past into a subscription, at the place of its number. It does not count as one that comes to
+     * its topic: the log speaks of it as of what reclaim has copied.
      */
-    public void storeAgain(MessageQueue subscription, StoredMessage message) {
-        storeAgain(subscription, message, takeNumber());
-    }
-
-    /** @param number higher than those of all messages that the subscription has got */
     public void storeAgain(MessageQueue subscription, StoredMessage message, long number) {
         read(message);
         boolean isSpilled = !subscription.isDurable();
-        int priority = encoded.priority();
-        long group = groups.groupOf(encoded);
+        long dueMs = encoded.dueMs();
+        againDueMs.setLong(0, dueMs);
         long position = effects.messageRelocated(
-                number, isSpilled, durableTargets(List.of(subscription)), NO_DELIVERIES, AT_ONCE, message);
-        add(subscription, number, position, message.length(), priority, group, isSpilled);
+                number, isSpilled, durableTargets(List.of(subscription)), NO_DELIVERIES, againDueMs, message);
+        add(subscription, message, number, position, dueMs, isSpilled);
     }
 
     /**
-     * Has a subscription that does not outlive the broker refer to a message of the past, ready at once.
+     * Has a subscription that does not outlive the broker refer to a message of the past.
      *
      * @param number of the message, higher than those of all that the subscription has got
      * @param position where the log has it, in a segment that is not about to be dropped
+     * @param dueMs until when it waits, 0 if it does not
      */
-    public void refer(MessageQueue subscription, StoredMessage message, long number, long position) {
-        read(message);
-        add(subscription, number, position, message.length(), encoded.priority(), groups.groupOf(encoded), false);
+    public void refer(MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
+        add(subscription, message, number, position, dueMs, false);
     }
 
     private void add(
             MessageQueue subscription,
+            StoredMessage message,
             long number,
             long position,
-            int length,
-            int priority,
-            long group,
+            long dueMs,
             boolean isSpilled) {
+        read(message);
         int traits = EntryTraits.of(1, isSpilled, 0);
-        references.retain(position, EntryTraits.share(length, traits));
-        subscription.add(number, position, length, priority, 0, 0, traits);
-        if (group != EntryGroup.NONE) {
-            subscription.setLastGroup(priority, group);
-        }
+        references.retain(position, EntryTraits.share(message.length(), traits));
+        Insertion.add(
+                subscription,
+                new Insertion.Entry(
+                        number,
+                        position,
+                        message.length(),
+                        encoded.priority(),
+                        dueMs,
+                        traits,
+                        groups.groupOf(encoded)));
     }
 
     /** Looks at a message; the same one is looked at once, whatever is asked of it. */

@@ -54,7 +54,7 @@ public final class Backlogs {
     }
 
     /** Gives a queue a new index, or none if it needs none. */
-    void index(MessageQueue queue) {
+    public void index(MessageQueue queue) {
         QueueName name = queue.fullName();
         if (source == null || TemporaryDestinations.isTemporary(name.destination())) {
             return;

@@ -69,7 +69,7 @@ public final class Targets {
     }
 
     /** @param topic which is no pattern: nothing is sent to these */
-    Target of(Topic topic) {
+    public Target of(Topic topic) {
         Target known = find(topic.name(), false);
         return known == null ? add(topics, Target.of(topic)) : known;
     }
@@ -85,9 +85,9 @@ public final class Targets {
         return of(topic).isRetained();
     }
 
-    /** Whether a topic has limits, or its senders are paused. */
-    public boolean isRestricted(Topic topic) {
-        return of(topic).intake() != null;
+    /** Whether a topic has a limit by age. */
+    public boolean limitsAge(Topic topic) {
+        return policies.limits(topic.name(), true).maxAgeMs() > 0;
     }
 
     private Target add(TargetTable all, Target target) {

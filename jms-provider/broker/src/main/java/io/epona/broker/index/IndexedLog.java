@@ -45,6 +45,7 @@ public final class IndexedLog implements Closeable {
     private final Supplier<List<String>> declared;
     private final BrokerLoop loop;
     private final Patience patience;
+    private final LogPins pins;
     /** Null as long as no indexes are kept. */
     private Disk disk;
 
@@ -76,6 +77,7 @@ public final class IndexedLog implements Closeable {
         this.declared = declared;
         this.loop = loop;
         this.patience = new Patience(loop);
+        this.pins = new LogPins(this, loop);
     }
 
     /** The log itself. */
@@ -94,12 +96,12 @@ public final class IndexedLog implements Closeable {
         return disk == null ? null : Sought.of(selector, properties);
     }
 
-    /**
-     * Walks a part of the log.
-     *
-     * @param sought what is to be found, though other records may come, too; null for all
-     */
-    public LogWalk walk(long position, long limit, Sought sought) {
+    /** What readers still need of the log; they walk it through their pins. */
+    public LogPins pins() {
+        return pins;
+    }
+
+    LogWalk walk(long position, long limit, Sought sought) {
         return new LogWalk(journal, this::find, position, limit, sought);
     }
 

@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 
 /**
  * Walks the records of a part of the log in order: in segments with an index those that may be sought, in others all. Event loop
- * only, and no longer once a segment that it has not passed is dropped.
+ * only.
  */
 public final class LogWalk {
     /** To look into an index takes about as long as to read so much of the log... */
@@ -53,11 +53,14 @@ public final class LogWalk {
      *
      * @param view is pointed at it; valid until the next call of any method of this walk or its journal
      * @return false if this is at its end, or the budget is spent
-     * @throws JournalFailedException if the log cannot be read or is damaged; the journal itself has not failed
+     * @throws JournalFailedException if the log is damaged here, or was dropped in spite of the pin; the journal itself has not failed
      */
     public boolean next(RecordView view, ReadBudget budget) {
         while (!isAtEnd() && !budget.isSpent()) {
-            if (position >= knownEnd) {
+            if (position < journal.oldestPosition()) {
+                throw new JournalFailedException("messages were dropped from the log before they were read: position="
+                        + position + " oldestPosition=" + journal.oldestPosition());
+            } else if (position >= knownEnd) {
                 enter(budget);
             }
             if (cursor == null ? lookUp(view, budget) : read(view, budget)) {

@@ -64,6 +64,7 @@ public final class EffectReader {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final StoredMessageReader messages;
     private final BranchEffectReader branches;
+    private final HistoryEffectReader history = new HistoryEffectReader();
     private final PendingEffectReader pending;
 
     /** @param withBodies whether descriptions of messages contain their bodies */
@@ -77,6 +78,7 @@ public final class EffectReader {
         Map<Integer, String> types = new HashMap<>(others);
         types.putAll(BranchEffectReader.TYPES);
         types.putAll(PendingEffectReader.TYPES);
+        types.putAll(HistoryEffectReader.TYPES);
         return Map.copyOf(types);
     }
 
@@ -146,14 +148,16 @@ public final class EffectReader {
             case BatchAgreedDecoder.TEMPLATE_ID -> describeAgreed(view, fields);
             case LogStart.TYPE -> fields.put("droppedBefore", LogStart.read(view));
             case FormatActivatedDecoder.TEMPLATE_ID -> describeFormat(view, fields);
-            default -> {
-                if (!branches.describe(view, fields) && !pending.describe(view, fields)) {
-                    fields.put("recordType", (long) view.type());
-                    fields.put("length", (long) view.length());
-                }
-            }
+            default -> describeOther(view, fields);
         }
         return new EffectDescription(typeName(view), fields);
+    }
+
+    private void describeOther(RecordView view, Map<String, Object> fields) {
+        if (!branches.describe(view, fields) && !pending.describe(view, fields) && !history.describe(view, fields)) {
+            fields.put("recordType", (long) view.type());
+            fields.put("length", (long) view.length());
+        }
     }
 
     private void describeAdded(RecordView view, Map<String, Object> fields) {

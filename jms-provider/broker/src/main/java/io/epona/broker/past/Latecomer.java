@@ -2,18 +2,14 @@ package io.epona.broker.past;
 
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.Throttle;
+import io.epona.broker.delivery.Publisher;
 import io.epona.broker.destination.Admission;
 import io.epona.broker.destination.Terms;
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.selector.Selector;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRecord;
 import io.epona.broker.store.MessageRewriter;
 import io.epona.journal.JournalFailedException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,19 +46,17 @@ final class Latecomer implements Throttle.Waiter {
     private final Latecomers owner;
     private final MessageQueue queue;
     private final Terms terms;
-    private final byte[] source;
     /** What it gets once it has caught up. */
     private final Admission admission;
 
-    private final EncodedMessage encoded = new EncodedMessage();
     private final MessageRewriter rewriter = new MessageRewriter();
     private final List<Runnable> lookers = new ArrayList<>(1);
-    /**
-     * Whether its messages keep their numbers, by which they are as old as they are: not where a limit would have old ones go.
-     */
+    /** Whether its messages keep their numbers, by which they are as old as they are: not where a limit by age would evict them. */
+    private final boolean keepsNumbers;
+
     private final boolean isReferring;
 
-    private PastMessages past;
+    private HistoryReader past;
     private long pastEnd;
     /** Up to where the log went at the end of the last task: it may add to the log itself. */
     private long logEnd;
@@ -74,17 +68,25 @@ final class Latecomer implements Throttle.Waiter {
     private int taskLength = TASK_LENGTH;
     private int count;
 
-    Latecomer(Latecomers owner, MessageQueue queue, Terms terms, PastMessages past) {
+    Latecomer(Latecomers owner, MessageQueue queue, Terms terms, HistoryReader past) {
         this.owner = owner;
         this.queue = queue;
         this.terms = terms;
         this.past = past;
-        this.source = terms.topic().name().getBytes(StandardCharsets.UTF_8);
+        past.keepPinned();
         this.admission = terms.topic().withhold(queue);
-        this.isReferring =
-                !queue.isDurable() && !owner.state().destinations().targets().isRestricted(terms.topic());
+        this.keepsNumbers = !owner.state().destinations().targets().limitsAge(terms.topic())
+                && !hasLaterMessage(queue, past.number());
+        this.isReferring = keepsNumbers && !queue.isDurable();
         this.pastEnd = isReferring ? Long.MAX_VALUE : 0;
         this.logEnd = owner.log().journal().appendPosition();
+    }
+
+    /** A catch-up that was begun with new numbers goes on with new ones. */
+    private static boolean hasLaterMessage(MessageQueue queue, long number) {
+        boolean[] isAny = {false};
+        queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.number(chunk.size() - 1) > number);
+        return isAny[0];
     }
 
     void schedule() {
@@ -96,15 +98,14 @@ final class Latecomer implements Throttle.Waiter {
         schedule();
     }
 
-    long position() {
-        return past.position();
-    }
-
     void whenFed(Runnable task) {
         lookers.add(task);
     }
 
     private void run() {
+        if (past == null) {
+            return;
+        }
         if (queue.isDiscarded()) {
             end();
         } else if (queue.isDurable() && owner.throttle().isDiskBusy()) {
@@ -125,20 +126,17 @@ final class Latecomer implements Throttle.Waiter {
 
     private void proceed() {
         heedOthers();
+        boolean isCaughtUp;
         try {
-            if (past.isLost()) {
-                Latecomers.logLoss(queue, "the disk filled up, so that they went from the log");
-                past = new PastMessages(owner.log(), past.number(), null);
-            }
-            past.extend(TASK_LENGTH);
+            boolean reachesEnd = past.extend(TASK_LENGTH);
             past.refill(taskLength);
             owner.state().effects().patient(true).run(this::copySome);
+            isCaughtUp = reachesEnd && past.isAtEnd();
         } catch (JournalFailedException e) {
             Latecomers.logLoss(queue, e.getMessage());
-            catchUp();
-            return;
+            isCaughtUp = !past.skipGap();
         }
-        if (past.isAtEnd()) {
+        if (isCaughtUp) {
             catchUp();
         } else {
             if (count > 0) {
@@ -170,13 +168,15 @@ final class Latecomer implements Throttle.Waiter {
         return pastEnd;
     }
 
-    private void catchUp() {
+    /** From now on the subscription gets messages as they come. */
+    void catchUp() {
         pastEnd = isReferring ? owner.state().publisher().lastNumber() : 0;
         terms.topic().admit(queue, admission);
         end();
     }
 
     private void end() {
+        past.close();
         owner.end(queue);
         // Its subscription still asks where the past ended.
         past = null;
@@ -200,20 +200,15 @@ final class Latecomer implements Throttle.Waiter {
         try {
             effects.joinNext(this::copyAll);
         } finally {
-            // The log may be damaged behind what was copied.
-            if (effects.isGroupOpen()) {
-                owner.note(queue, past.number());
-            }
+            // Also if the log is damaged behind what was copied, or nothing was: the pin has moved on.
+            owner.note(Progress.CAUGHT_UP, queue, past.number());
         }
     }
 
     private void copyAll() {
         while (past.next(Long.MAX_VALUE)) {
-            MessageRecord message = past.message();
-            if (isWanted(message)) {
-                store(new StoredMessage(message.buffer(), message.offset(), message.length()));
-                count++;
-            }
+            store(past.message(), past.dueMs(owner.nowMs()));
+            count++;
         }
     }
 
@@ -221,21 +216,13 @@ final class Latecomer implements Throttle.Waiter {
      * A subscription that ends with the broker needs no copies: it refers to messages where they are. Those of the oldest segment
      * are copied nevertheless, as reclaim may have passed them already and be about to drop it.
      */
-    private void store(StoredMessage found) {
-        if (!isReferring) {
-            owner.state().publisher().storeAgain(queue, rewriter.thereAgain(found));
-        } else if (past.place() < owner.log().journal().oldestEndPosition()) {
-            owner.state().publisher().storeAgain(queue, rewriter.thereAgain(found), past.found());
+    private void store(StoredMessage found, long dueMs) {
+        Publisher publisher = owner.state().publisher();
+        if (isReferring && past.place() >= owner.log().journal().oldestEndPosition()) {
+            publisher.refer(queue, found, past.number(), past.place(), dueMs);
         } else {
-            owner.state().publisher().refer(queue, found, past.found(), past.place());
+            long number = keepsNumbers ? past.number() : publisher.takeNumber();
+            publisher.storeAgain(queue, rewriter.thereAgain(found, dueMs), number);
         }
-    }
-
-    private boolean isWanted(MessageRecord message) {
-        Selector selector = terms.selector();
-        return encoded.wrap(message.buffer(), message.offset(), message.length())
-                && !encoded.isForQueue()
-                && encoded.has(Part.DESTINATION, source)
-                && (selector == null || selector.matches(message.buffer(), message.offset(), message.length()));
     }
 }

@@ -5,17 +5,17 @@ import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.history.History;
 import io.epona.broker.index.IndexedLog;
+import io.epona.broker.index.LogPins;
 import io.epona.broker.index.LogWalk;
 import io.epona.broker.index.ReadBudget;
 import io.epona.broker.index.Sought;
 import io.epona.broker.store.MessageRecord;
 import io.epona.journal.Journal;
-import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
-import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -24,7 +24,7 @@ import org.agrona.collections.Long2LongHashMap;
  *
  * <p>Each message comes once: where it was added, and not where reclaim has copied it to, unless {@linkplain #includeCopies copies}
  * are wanted. Those of a large transaction lie before its commit in the log, among others, and come with the commit; without one
- * they do not. Event loop only.
+ * they do not. It pins the log that it has yet to read. Event loop only.
  */
 public final class PastMessages {
     private static final int NONE = 0;
@@ -32,13 +32,13 @@ public final class PastMessages {
     /** Of so many large transactions it is known where they begin; of others a segment is read from its start. */
     private static final int BEGUN_LIMIT = 1_000;
 
-    /** How much of a segment is read to find out when it begins. */
-    private static final int PROBE_LENGTH = 1024 * 1024;
+    private static final int ANY_DESTINATION = -1;
 
-    /** Numbers may be so far ahead of the time of day, and the time at which a segment begins behind that. */
-    private static final long NUMBERS_AHEAD = TimeUnit.SECONDS.toMicros(10);
+    private final History history;
+    private final LogPins.Pin pin;
+    /** The destination of which no message may be missing, or {@link #ANY_DESTINATION}. */
+    private final int destination;
 
-    private final IndexedLog log;
     private final Journal journal;
     private final Sought sought;
     private final ReadBudget budget = new ReadBudget();
@@ -55,6 +55,12 @@ public final class PastMessages {
     /** Up to where the log is read. */
     private long end;
 
+    /**
+     * Where the last message that was passed is, or its commit. The pin stays here, not where the walk is: after a restart, a reader
+     * knows only that message's number, and must be able to tell that nothing since is missing.
+     */
+    private long anchor;
+
     private boolean isAtEnd;
     private LogWalk walk;
 
@@ -66,6 +72,7 @@ public final class PastMessages {
     /** The large transaction whose messages are being read, {@link #NONE} for none. */
     private long transaction;
 
+    private long transactionStart;
     private long shift;
     /** Where the log goes on behind its commit. */
     private long returnPosition;
@@ -74,16 +81,27 @@ public final class PastMessages {
      * Begins with the first message that has a higher number.
      *
      * @param sought which messages are wanted, though others may come, too; null for all
-     * @throws JournalFailedException as {@link #next}
      */
-    public PastMessages(IndexedLog log, long after, Sought sought) {
-        this.log = log;
+    public PastMessages(IndexedLog log, History history, long after, Sought sought) {
+        this(log, history, after, sought, ANY_DESTINATION);
+    }
+
+    private PastMessages(IndexedLog log, History history, long after, Sought sought, int destination) {
         this.journal = log.journal();
+        this.history = history;
         this.sought = sought;
+        this.destination = destination;
+        pin = log.pins().newPin();
         number = after;
         firstNumber = after;
-        end = journal.durablePosition();
-        walk = log.walk(startFor(after), end, sought);
+        end = destination == ANY_DESTINATION ? journal.durablePosition() : journal.appendPosition();
+        anchor = history.segments().startFor(after);
+        walk = pin.walk(anchor, end, sought);
+    }
+
+    /** One that also reads what is not durable yet, and fails rather than miss a message of the destination with this number. */
+    static PastMessages ofDestination(IndexedLog log, History history, long after, Sought sought, int destination) {
+        return new PastMessages(log, history, after, sought, destination);
     }
 
     /**
@@ -93,62 +111,39 @@ public final class PastMessages {
      * @param after none with this number or a lower one is wanted
      */
     public PastMessages includeCopies(long after) {
-        JournalSegment oldest = journal.segment(journal.oldestPosition());
-        long oldestNumber = TimeUnit.MILLISECONDS.toMicros(oldest.createdMs()) + NUMBERS_AHEAD;
-        boolean mayBeAny = oldest.basePosition() > 0 && after < oldestNumber;
+        long dropped = history.segments().dropped();
+        // A transaction that began before the log does may have lost messages with higher numbers.
+        long last = history.isAnyCommittedAfter(0, dropped, dropped) ? Long.MAX_VALUE - 1 : dropped;
         copiesStart = after;
-        copiesEnd = mayBeAny ? oldestNumber : 0;
+        copiesEnd = after < last ? last + 1 : 0;
         return this;
-    }
-
-    /** The start of a segment before which there is nothing that came later than a message. */
-    private long startFor(long after) {
-        JournalSegment segment = journal.segment(Math.max(journal.oldestPosition(), journal.durablePosition() - 1));
-        while (segment.basePosition() > journal.oldestPosition() && !beginsBefore(segment, after)) {
-            segment = journal.segment(segment.basePosition() - 1);
-        }
-        return segment.basePosition();
-    }
-
-    /** Numbers may be ahead of the time of day, so a message decides; a segment that does not say soon is taken for a later one. */
-    private boolean beginsBefore(JournalSegment segment, long after) {
-        if (TimeUnit.MILLISECONDS.toMicros(segment.createdMs()) > after) {
-            return false;
-        }
-        long start = segment.basePosition();
-        JournalCursor probe = journal.cursor(start, Math.min(start + PROBE_LENGTH, journal.durablePosition()));
-        while (probe.next(record)) {
-            if (record.type() == MessageAddedDecoder.TEMPLATE_ID) {
-                message.wrap(record);
-                return message.number() <= after;
-            } else if (record.type() == PendingCommittedDecoder.TEMPLATE_ID) {
-                return committed().shift() <= after;
-            }
-        }
-        return false;
     }
 
     private PendingCommittedDecoder committed() {
         return committed.wrapAndApplyHeader(record.buffer(), record.offset(), header);
     }
 
-    /** So many bytes of the log may be read from now on. */
+    /** So many bytes of the log may be read from now on. Renews the pin. */
     public void refill(int length) {
+        pin.renew(transaction == NONE ? anchor : Math.min(anchor, transactionStart));
         budget.refill(length);
     }
 
     /**
      * Goes on with all that has been appended since, whether that is durable or not, unless there is more than so much to read
      * anyway: to begin anew there reads some of the log again.
+     *
+     * @return whether it reads to the end of the log
      */
-    void extend(int length) {
+    boolean extend(int length) {
         if (end < journal.appendPosition() && end - walk.position() <= length) {
             end = journal.appendPosition();
             if (transaction == NONE) {
-                walk = log.walk(walk.position(), end, sought);
+                walk = pin.walk(walk.position(), end, sought);
                 isAtEnd = false;
             }
         }
+        return end == journal.appendPosition();
     }
 
     /**
@@ -156,13 +151,15 @@ public final class PastMessages {
      *
      * @param last none with a higher number is wanted; once one is met, this is at its end
      * @return false if this is at its end, or as much has been read as may be
-     * @throws JournalFailedException if the log cannot be read here; the journal itself has not failed
+     * @throws JournalFailedException if the log cannot be read here, or was dropped; the journal itself has not failed
      */
     public boolean next(long last) {
         while (!isAtEnd && !budget.isSpent()) {
+            long position = walk.position();
             boolean isFound = walk.next(record, budget);
             if (transaction == NONE && walk.passedNumber() > number) {
                 number = walk.passedNumber();
+                anchor = position;
                 isAtEnd = number > last && copiesEnd == 0;
             }
             if (isFound && (transaction == NONE ? isNext(last) : isOfTransaction(last))) {
@@ -170,6 +167,9 @@ public final class PastMessages {
             } else if (!isFound && walk.isAtEnd()) {
                 leave();
             }
+        }
+        if (isAtEnd && pin.isLeased()) {
+            pin.release();
         }
         return false;
     }
@@ -179,7 +179,7 @@ public final class PastMessages {
             isAtEnd = true;
         } else {
             transaction = NONE;
-            walk = log.walk(returnPosition, end, sought);
+            walk = pin.walk(returnPosition, end, sought);
         }
     }
 
@@ -213,15 +213,29 @@ public final class PastMessages {
         committed();
         boolean isBehind = committed.shift() >= last;
         isAtEnd = isBehind && copiesEnd == 0;
-        if (!isBehind) {
+        if (!isBehind && isToBeRead(committed.transaction())) {
             transaction = committed.transaction();
             shift = committed.shift();
             returnPosition = walk.position();
-            // To look for the start points the record elsewhere.
-            long commit = record.position();
+            anchor = record.position();
             long start = begun.remove(transaction);
-            walk = log.walk(start == NONE ? startFor(transaction) : start, commit, sought);
+            transactionStart = start == NONE ? history.segments().startFor(transaction - 1) : start;
+            walk = pin.walk(transactionStart, anchor, sought);
         }
+    }
+
+    /** Whether a committed transaction may have wanted messages; throws if some of these may be gone. */
+    private boolean isToBeRead(long committedTransaction) {
+        History.Commit commit = history.commitOf(committedTransaction);
+        if (destination == ANY_DESTINATION || commit == null) {
+            return true;
+        }
+        boolean isTruncated = committedTransaction <= history.segments().dropped();
+        if (isTruncated && commit.involves(destination) && commit.lastMessage() > number) {
+            throw new JournalFailedException("beginning of a transaction was dropped from the log: committed="
+                    + HistoryReader.timeOf(committed.shift()));
+        }
+        return !isTruncated && commit.involves(destination);
     }
 
     private boolean isOfTransaction(long last) {
@@ -240,6 +254,7 @@ public final class PastMessages {
         }
         number = next;
         found = next;
+        anchor = transaction == NONE ? record.position() : anchor;
         return !message.isSpilled();
     }
 
@@ -277,13 +292,24 @@ public final class PastMessages {
         return isAtEnd;
     }
 
-    /** From where on it needs the log. */
-    long position() {
-        return transaction == NONE ? walk.position() : Math.min(walk.position(), returnPosition);
+    LogPins.Pin pin() {
+        return pin;
+    }
+
+    /** The last number before the segment that follows the one being read; {@link Long#MAX_VALUE} if none follows. */
+    long numberBehindSegment() {
+        JournalSegment segment = journal.segment(transaction == NONE ? walk.position() : anchor);
+        long next = segment.basePosition() + segment.length();
+        return next < journal.appendPosition() ? history.segments().before(next) : Long.MAX_VALUE;
+    }
+
+    /** Releases the pin, for a reader that stops before the end. */
+    public void close() {
+        pin.release();
     }
 
     /** Whether the log does not go back any more to where this is. */
     public boolean isLost() {
-        return walk.position() < journal.oldestPosition();
+        return !isAtEnd && walk.position() < journal.oldestPosition();
     }
 }

@@ -12,6 +12,8 @@ public final class AwaitedHolders {
     /** Most queues never have any: they share the empty set. */
     private Set<Object> holders = Set.of();
 
+    private boolean isSuspended;
+
     /** @param onNone runs when the last one is awaited no more */
     AwaitedHolders(Runnable onNone) {
         this.onNone = onNone;
@@ -25,9 +27,17 @@ public final class AwaitedHolders {
         holders.add(holder);
     }
 
-    /** Whether none is awaited. */
+    /** Whether none is awaited, and the queue is not suspended. */
     public boolean isEmpty() {
-        return holders.isEmpty();
+        return holders.isEmpty() && !isSuspended;
+    }
+
+    /** Has the queue stand still as if a holder were awaited, while a seek inserts messages; or go on. */
+    public void setSuspended(boolean isNowSuspended) {
+        isSuspended = isNowSuspended;
+        if (isEmpty()) {
+            onNone.run();
+        }
     }
 
     /** Whether a holder is awaited. */

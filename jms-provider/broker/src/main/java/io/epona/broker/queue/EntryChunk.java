@@ -228,10 +228,14 @@ public final class EntryChunk {
      *
      * @return whether it was gone
      */
-    boolean replace(int index, long position, int length, long dueMs, int newTraits) {
+    boolean replace(int index, long position, int length, long expirationMs, long dueMs, int newTraits) {
         boolean wasGone = isGone(index);
         keptLength -= wasGone ? 0 : share(index);
-        int deliveryCount = Math.max(deliveryCount(index), EntryTraits.deliveryCount(newTraits));
+        if (wasGone && expirationsMs != null) {
+            // A seek has brought the message back, and it begins anew.
+            expirationsMs[index] = expirationMs;
+        }
+        int deliveryCount = Math.max(wasGone ? 0 : deliveryCount(index), EntryTraits.deliveryCount(newTraits));
         int replaced = EntryTraits.of(EntryTraits.shares(newTraits), EntryTraits.isSpilled(newTraits), deliveryCount);
         describe(index, position, length, replaced);
         keptLength += share(index);

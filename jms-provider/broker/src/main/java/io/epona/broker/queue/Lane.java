@@ -137,11 +137,15 @@ final class Lane {
             append(number, position, length, expirationMs, dueMs, traits);
             return true;
         }
-        int at = Math.max(0, chunkAtOrBefore(number));
+        int at = chunkAtOrBefore(number);
+        if (at < 0) {
+            // A chunk's first number never falls: a checkpoint in progress would take the chunk for written.
+            chunks.add(++at, new EntryChunk(this));
+        }
         EntryChunk chunk = chunks.get(at);
         int index = chunk.indexOf(number);
         if (index >= 0) {
-            return chunk.replace(index, position, length, dueMs, traits);
+            return chunk.replace(index, position, length, expirationMs, dueMs, traits);
         }
         index = -index - 1;
         if (chunk.isFull()) {
@@ -149,6 +153,9 @@ final class Lane {
             EntryChunk upper = chunk.splitAt(index);
             chunks.add(at + 1, upper);
             findLast();
+            if (chunk.heapIndex() != Deadlines.NOWHERE) {
+                requireDeadline(upper);
+            }
             if (chunk.isFull()) {
                 chunk = upper;
                 index = 0;
@@ -170,14 +177,21 @@ final class Lane {
     int rewind(long nowMs) {
         chunks.removeIf(chunk -> chunk.liveCount() == 0);
         findLast();
-        cursorChunk = chunks.isEmpty() ? null : chunks.get(0);
-        cursorIndex = 0;
+        resetCursor();
         int delayedCount = 0;
         for (EntryChunk chunk : chunks) {
             delayedCount += chunk.releaseDue(nowMs);
             requireDeadline(chunk);
         }
         return delayedCount;
+    }
+
+    /** The cursor goes before the first message, so that nothing is behind it. */
+    void resetCursor() {
+        cursorChunk = chunks.isEmpty() ? null : chunks.get(0);
+        cursorIndex = 0;
+        returned = null;
+        passed = null;
     }
 
     /**

@@ -190,10 +190,14 @@ public final class MessageQueue {
 
     /** The message that was added last, with this priority, belongs to a group: see {@link EntryGroup}. */
     public void setLastGroup(int priority, long group) {
+        requireGroups();
+        lanes[priority].setLastGroup(group);
+    }
+
+    void requireGroups() {
         if (line.groups() == null) {
             Groups.begin(lanes, line, this::wake);
         }
-        lanes[priority].setLastGroup(group);
     }
 
     /** Recovery: a message, which is there, belongs to a group. */
@@ -380,7 +384,8 @@ public final class MessageQueue {
             if (chunk.deadlineMs(i) > nowMs) {
                 continue;
             }
-            if (chunk.state(i) == EntryState.DELAYED) {
+            // One that expires before it is due keeps its due time, also in the expiry queue.
+            if (chunk.state(i) == EntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
                 delayedCount--;
                 makeReady(chunk, i);
             }
@@ -392,12 +397,6 @@ public final class MessageQueue {
         if (chunk.liveCount() > 0) {
             chunk.lane().requireDeadline(chunk);
         }
-    }
-
-    /** Keeps a message that has expired, without handing it out, until a time at which it counts as expired again. */
-    public void keepExpired(EntryChunk chunk, int index, long againMs) {
-        chunk.expireLater(index, againMs);
-        delay(chunk, index, againMs);
     }
 
     /** Has a run of messages that came from {@link Deadlines#pollDue} wait for another time instead. */

@@ -17,4 +17,14 @@ public final class Rescheduling {
             queue.delay(chunk, index, dueMs);
         }
     }
+
+    /** Keeps a message that has expired, without handing it out, until a time at which it counts as expired again. */
+    public static void keepExpired(MessageQueue queue, EntryChunk chunk, int index, long againMs) {
+        long dueMs = chunk.dueMs(index);
+        if (dueMs != 0) {
+            moveTo(queue, chunk, index, 0);
+        }
+        chunk.expireLater(index, againMs);
+        queue.delay(chunk, index, Math.max(dueMs, againMs));
+    }
 }

@@ -6,6 +6,7 @@ import io.epona.broker.delivery.Stores;
 import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.Policies;
 import io.epona.broker.destination.Targets;
+import io.epona.broker.history.History;
 import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.schedule.Schedules;
@@ -30,7 +31,8 @@ public record BrokerState(
         Publisher publisher,
         LargeTransactions large,
         BranchStore branches,
-        Schedules schedules) {
+        Schedules schedules,
+        History history) {
     /**
      * That of a broker that knows nothing yet.
      *
@@ -49,20 +51,24 @@ public record BrokerState(
         boolean isAutoCreated = settings.destinations().isAutoCreated();
         Targets targets = new Targets(policies, clock);
         Destinations destinations = new Destinations(effects, onWork, deadlines, policies, targets, isAutoCreated);
-        LargeTransactions large = new LargeTransactions(effects, references);
+        Publisher publisher = new Publisher(destinations, effects, memory, references, settings.isDurable(), clock);
+        History history = new History(effects, publisher::lastNumber, settings.isDurable());
+        LargeTransactions large = new LargeTransactions(effects, references, history);
         return new BrokerState(
                 new Stores(effects, references, memory),
                 new Producers(),
                 destinations,
-                new Publisher(destinations, effects, memory, references, settings.isDurable(), clock),
+                publisher,
                 large,
                 new BranchStore(settings, memory, large, clock),
-                new Schedules());
+                new Schedules(),
+                history);
     }
 
     /** The journal is open and has been read: what the state refers to is kept there, and what changes it is written there. */
     public void open(Journal journal) {
         stores.effects().open(journal);
+        history.open(journal);
         retainAll(journal);
     }
 
@@ -80,6 +86,6 @@ public record BrokerState(
 
     /** The parts that have to be said again when the log loses its start, in the order in which that may be done. */
     public List<Recorded> recorded() {
-        return List.of(effects().format(), destinations, producers, large, branches, schedules);
+        return List.of(effects().format(), destinations, producers, large, branches, schedules, history);
     }
 }

@@ -111,11 +111,13 @@ public final class Reclaim implements EntryVisitor {
      * @return whether another step should follow
      */
     public boolean step() {
+        state.history().segments().markNewSegment(effects);
         if (isSuspended || isOutOfRoom() || journal.appendPosition() - journal.durablePosition() > BACKLOG_LIMIT) {
             return false;
         }
         int limit = stepLength();
-        if (cursor == null && !begin()) {
+        // A reader may have pinned the segment since its compaction began.
+        if (cursor == null ? !begin() : retained.start() < segmentEnd) {
             return false;
         }
         try {

@@ -26,6 +26,7 @@ import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
+import io.epona.broker.history.History;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.EntryGroup;
 import io.epona.broker.queue.EntryTraits;
@@ -65,6 +66,7 @@ public final class Recovery implements RecoveryHandler {
     private final BranchRecovery branches;
     private final PendingRecovery pending;
     private final Schedules schedules;
+    private final History history;
     private final EffectsFormat format;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder messageAdded = new MessageAddedDecoder();
@@ -105,6 +107,7 @@ public final class Recovery implements RecoveryHandler {
         producers = state.producers();
         publisher = state.publisher();
         schedules = state.schedules();
+        history = state.history();
         format = state.effects().format();
         pending = new PendingRecovery(state.large(), publisher);
         branches = new BranchRecovery(state.branches(), state.stores().memory(), publisher, pending);
@@ -222,6 +225,7 @@ public final class Recovery implements RecoveryHandler {
         boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
                 || type == LogStart.TYPE
                 || format.apply(type, buffer, offset, position)
+                || history.apply(type, buffer, offset)
                 || schedules.apply(type, buffer, offset, position)
                 || branches.apply(type, buffer, offset, position)
                 || pending.apply(type, buffer, offset, position, this::queue);
@@ -397,6 +401,7 @@ public final class Recovery implements RecoveryHandler {
         producers.abandonAll(nowMs);
         branches.finish(destinations::queueByNumber, nowMs);
         pending.finish(checkpointPosition);
+        publisher.resumeAfter(history.lastRecovered());
         publisher.begin(nowMs);
     }
 }

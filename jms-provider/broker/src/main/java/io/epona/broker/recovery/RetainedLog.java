@@ -1,6 +1,7 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.destination.Policies;
+import io.epona.broker.history.SegmentNumbers;
 import io.epona.broker.settings.Retention;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
@@ -37,7 +38,12 @@ public final class RetainedLog {
 
     private long roomCheckedMs;
     private boolean isCutShort;
-    private LongSupplier neededFrom = () -> Long.MAX_VALUE;
+    private boolean isWarned;
+    /** Segments before this position were given up because the disk filled up. */
+    private long givenUpEnd;
+
+    private LongSupplier pinned = () -> Long.MAX_VALUE;
+    private BrokerState state;
 
     public RetainedLog(Journal journal, Policies policies, EpochClock clock) {
         this.journal = journal;
@@ -45,15 +51,60 @@ public final class RetainedLog {
         this.clock = clock;
     }
 
-    /** Keeps it also from a position on that somebody reads it from, as long as the disk has room. */
-    public void keepFor(LongSupplier newNeededFrom) {
-        neededFrom = newNeededFrom;
+    /** Also keeps what readers have pinned, and the large transactions that are committed in what is kept. */
+    public void keepFor(LongSupplier oldestPin, BrokerState brokerState) {
+        pinned = oldestPin;
+        state = brokerState;
     }
 
     /** Where it begins; the append position if nothing is kept. */
     long start() {
-        long kept = startOfKept();
-        return isCutShort ? kept : Math.min(kept, neededFrom.getAsLong());
+        long pin = pinned.getAsLong();
+        if (policies.retentions().isEmpty() && pin == Long.MAX_VALUE) {
+            return journal.appendPosition();
+        }
+        long wanted = Math.min(startOfKept(), pin);
+        if (state != null && wanted >= journal.oldestEndPosition() && beginsNeededTransaction(wanted)) {
+            wanted = journal.oldestPosition();
+        }
+        checkRoom(Math.max(wanted, givenUpEnd));
+        // Once there is room again, pins count also in what was given up and is still there.
+        return Math.max(wanted, isCutShort ? givenUpEnd : Math.min(givenUpEnd, pin));
+    }
+
+    /** Whether a large transaction began in the oldest segment, and is open or was committed in the log from a position on. */
+    private boolean beginsNeededTransaction(long position) {
+        if (!state.large().isAnyOpen() && !state.history().hasCommits()) {
+            return false;
+        }
+        SegmentNumbers segments = state.history().segments();
+        long after = segments.dropped();
+        long last = segments.before(journal.oldestEndPosition());
+        return state.large().isAnyOpen(after, last)
+                || state.history().isAnyCommittedAfter(after, last, segments.before(position));
+    }
+
+    /** Gives up the segment with a position if the disk fills up, unless it is the newest. */
+    private void checkRoom(long position) {
+        long nowMs = clock.time();
+        if (Math.abs(nowMs - roomCheckedMs) < ROOM_CHECK_MS || position >= journal.appendPosition()) {
+            return;
+        }
+        roomCheckedMs = nowMs;
+        JournalSegment segment = journal.segment(Math.max(position, journal.oldestPosition()));
+        long segmentEnd = segment.basePosition() + segment.length();
+        if (segmentEnd >= journal.appendPosition() && !isCutShort) {
+            return;
+        }
+        boolean isFilling = !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
+        if (isFilling && !isWarned) {
+            isWarned = true;
+            LOGGER.warn("disk fills up, so messages are not retained as long as they should be: {}", describe());
+        }
+        isCutShort = isFilling;
+        if (isFilling && segmentEnd < journal.appendPosition()) {
+            givenUpEnd = segmentEnd;
+        }
     }
 
     private long startOfKept() {
@@ -68,20 +119,13 @@ public final class RetainedLog {
         long nowMs = clock.time();
         while (hasEnded() && !isKept(nowMs)) {
             look(end);
-            isCutShort = false;
-        }
-        if (hasEnded() && isDiskFilling(nowMs)) {
-            if (!isCutShort) {
-                isCutShort = true;
-                LOGGER.warn("disk fills up, so messages are not retained as long as they should be: {}", describe());
-            }
-            look(end);
+            isWarned &= start < givenUpEnd;
         }
         return start;
     }
 
     private String describe() {
-        return journal.describeSpace() + " retainedLength=" + (journal.appendPosition() - start);
+        return journal.describeSpace() + " retainedLength=" + journal.logLength();
     }
 
     private void look(long position) {
@@ -106,13 +150,5 @@ public final class RetainedLog {
             }
         }
         return false;
-    }
-
-    private boolean isDiskFilling(long nowMs) {
-        if (Math.abs(nowMs - roomCheckedMs) < ROOM_CHECK_MS) {
-            return false;
-        }
-        roomCheckedMs = nowMs;
-        return !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
     }
 }

@@ -11,8 +11,8 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Terms;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.past.HistoryReader;
 import io.epona.broker.past.Latecomers;
-import io.epona.broker.past.PastMessages;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
@@ -264,7 +264,7 @@ public final class ConsumerRequests {
             SubscriptionKey key = new SubscriptionKey(connection.clientId(), request.subscription());
             return ClientConsumer.Source.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
         }
-        PastMessages past = latecomers.find(topic, kind.from());
+        HistoryReader past = latecomers.find(topic, selector, kind.from());
         return ClientConsumer.Source.of(
                 volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), past));
     }
@@ -322,7 +322,7 @@ public final class ConsumerRequests {
                 .permissions()
                 .checkRoomFor(HeapSizes.ofDestination(key.name()) + HeapSizes.ofSelector(request.selector()));
         Topic topic = topic(connection, request.destination());
-        PastMessages past = latecomers.find(topic, request.kind().from());
+        HistoryReader past = latecomers.find(topic, selector, request.kind().from());
         if (known != null) {
             delete(known);
         }

@@ -8,8 +8,8 @@ import io.epona.broker.destination.Selectors;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Terms;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.past.HistoryReader;
 import io.epona.broker.past.Latecomers;
-import io.epona.broker.past.PastMessages;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.selector.Selector;
@@ -43,7 +43,7 @@ final class VolatileSubscriptions {
      * @param past where it begins, null for now
      */
     VolatileSubscription open(
-            Connection connection, Topic topic, Selector selector, boolean isNoLocal, PastMessages past) {
+            Connection connection, Topic topic, Selector selector, boolean isNoLocal, HistoryReader past) {
         Admission admission = new Admission(selector, isNoLocal ? sender -> sender == connection.sender() : null);
         Terms terms = new Terms(topic, selector, false, isNoLocal);
         return add(QueueName.ofTopic(topic.name()), terms, admission, past, () -> {});
@@ -63,7 +63,7 @@ final class VolatileSubscriptions {
                         ErrorCode.INVALID_DESTINATION,
                         "subscription name is too long: limit=" + Protocol.MAX_NAME_LENGTH);
             }
-            PastMessages past = latecomers.find(topic, from);
+            HistoryReader past = latecomers.find(topic, selector, from);
             Terms terms = new Terms(topic, selector, true, false);
             QueueName name = QueueName.ofSubscription(topic.name(), key.clientId(), key.name());
             known = add(name, terms, new Admission(selector, null), past, () -> shared.remove(key));
@@ -77,7 +77,7 @@ final class VolatileSubscriptions {
     }
 
     private VolatileSubscription add(
-            QueueName name, Terms terms, Admission admission, PastMessages past, Runnable onEnd) {
+            QueueName name, Terms terms, Admission admission, HistoryReader past, Runnable onEnd) {
         MessageQueue queue = destinations.newVolatileQueue(name);
         terms.topic().add(queue, admission);
         VolatileSubscription subscription = new VolatileSubscription(terms, queue, deliveries, () -> {

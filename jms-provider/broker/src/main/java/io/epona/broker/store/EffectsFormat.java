@@ -2,6 +2,9 @@ package io.epona.broker.store;
 
 import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
+import io.epona.broker.effects.HistoryCommittedEncoder;
+import io.epona.broker.effects.HistoryDeletedEncoder;
+import io.epona.broker.effects.HistoryRescheduledEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.protocol.Durability;
@@ -43,6 +46,9 @@ public final class EffectsFormat implements Recorded {
     static int sinceVersion(int type) {
         return switch (type) {
             case FormatActivatedEncoder.TEMPLATE_ID, LogStart.TYPE -> 7;
+            case HistoryRescheduledEncoder.TEMPLATE_ID,
+                    HistoryDeletedEncoder.TEMPLATE_ID,
+                    HistoryCommittedEncoder.TEMPLATE_ID -> HistoryEffects.VERSION;
             default -> BASELINE;
         };
     }

@@ -42,23 +42,29 @@ public final class MessageRewriter {
 
     private record Value(byte[] name, ValueKind kind, long bits, byte[] content) {}
 
-    /** Copies a message with another destination; the copy is valid until the next one is made. */
-    public StoredMessage toQueue(StoredMessage source, String queue) {
+    /**
+     * Copies a message with another destination; the copy is valid until the next one is made.
+     *
+     * @param dueMs here and below, until when the copy waits; 0 if it is ready at once
+     */
+    public StoredMessage toQueue(StoredMessage source, String queue, long dueMs) {
         begin(source, queue);
+        setDue(dueMs);
         append(message.end(Part.DESTINATION), source.offset() + source.length());
         return new StoredMessage(copy, 0, length);
     }
 
     /**
-     * Copies a message with further properties, which is ready at once and never expires.
+     * Copies a message with further properties, which never expires.
      *
      * @param properties texts, flags, longs and ints; each takes the place of a property of that name. If the message has
      *     properties that cannot be read, it keeps those and gets none of these
      * @return the copy, until the next one is made
      */
-    public StoredMessage toQueue(StoredMessage source, String queue, Map<String, Object> properties) {
+    public StoredMessage toQueue(StoredMessage source, String queue, Map<String, Object> properties, long dueMs) {
         begin(source, queue);
-        encoder.expirationMs(0).flags().delayed(false);
+        encoder.expirationMs(0);
+        setDue(dueMs);
         append(message.end(Part.DESTINATION), message.end(Part.REPLY_TO));
         appendProperties(message.bytes(Part.PROPERTIES), properties);
         append(message.end(Part.PROPERTIES), source.offset() + source.length());
@@ -66,25 +72,33 @@ public final class MessageRewriter {
     }
 
     /**
-     * Copies a message that comes again, and says so: it is ready at once, and never expires. Quicker than to give it other
+     * Copies a message that comes again, and says so: it never expires. Quicker than to give it other
      * properties, since there may be millions of them.
      */
-    public StoredMessage toQueueAgain(StoredMessage source, String queue) {
+    public StoredMessage toQueueAgain(StoredMessage source, String queue, long dueMs) {
         begin(source, queue);
-        return again(source);
+        return again(source, dueMs);
     }
 
     /** As {@link #toQueueAgain}, but the message keeps its destination. */
-    public StoredMessage thereAgain(StoredMessage source) {
+    public StoredMessage thereAgain(StoredMessage source, long dueMs) {
         message.wrap(source.buffer(), source.offset(), source.length());
         length = 0;
         append(source.offset(), message.end(Part.DESTINATION));
         encoder.wrap(copy, Protocol.HEADER_LENGTH);
-        return again(source);
+        return again(source, dueMs);
     }
 
-    private StoredMessage again(StoredMessage source) {
-        encoder.expirationMs(0).flags().delayed(false);
+    private void setDue(long dueMs) {
+        encoder.flags().delayed(dueMs != 0);
+        if (dueMs != 0) {
+            encoder.deliveryTimeMs(dueMs);
+        }
+    }
+
+    private StoredMessage again(StoredMessage source, long dueMs) {
+        encoder.expirationMs(0);
+        setDue(dueMs);
         append(message.end(Part.DESTINATION), message.end(Part.REPLY_TO));
         int start = message.offset(Part.PROPERTIES);
         int formerLength = message.length(Part.PROPERTIES);

@@ -51,10 +51,12 @@ final class LargeCommit {
     /** Does it, as part of a group of records. */
     void run() {
         IntArrayList pairs = new IntArrayList();
+        IntArrayList destinations = new IntArrayList();
         for (Part part : transaction.parts()) {
             Target target = routes[part.ordinal()].target();
             if (target != null) {
                 space.publisher().onPublished(target, part.messages().messageCount());
+                destinations.addInt(target.number());
             }
             for (MessageQueue queue : routes[part.ordinal()].queues()) {
                 if (queue.isDurable() && part.destination() != 0) {
@@ -75,7 +77,7 @@ final class LargeCommit {
         for (Route route : routes) {
             route.queues().forEach(queue -> queue.withhold(shift + 1, position));
         }
-        space.large().end(transaction, shift, position);
+        space.large().end(transaction, shift, position, destinations);
     }
 
     private Route route(Part part) {

@@ -3,6 +3,7 @@ package io.epona.broker.transaction;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.destination.Target;
+import io.epona.broker.history.History;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryGroup;
@@ -42,6 +43,7 @@ public final class LargeTransactions implements Recorded {
 
     private final EffectWriter effects;
     private final LogReferences references;
+    private final History history;
     private final PendingEffects pending;
     private final EncodedMessage encoded = new EncodedMessage();
     private final GroupReader groups = new GroupReader();
@@ -54,7 +56,8 @@ public final class LargeTransactions implements Recorded {
     /** Where in the journal these transactions were committed. */
     private final Long2LongHashMap positions = new Long2LongHashMap(NONE);
 
-    public LargeTransactions(EffectWriter effects, LogReferences references) {
+    public LargeTransactions(EffectWriter effects, LogReferences references, History history) {
+        this.history = history;
         this.effects = effects;
         this.references = references;
         this.pending = new PendingEffects(effects);
@@ -110,8 +113,28 @@ public final class LargeTransactions implements Recorded {
         }
     }
 
-    /** A transaction in progress was committed; see {@link #noteCommitted}. */
-    void end(LargeTransaction transaction, long shift, long position) {
+    /** Whether any transaction is in progress. */
+    public boolean isAnyOpen() {
+        return !byNumber.isEmpty();
+    }
+
+    /** Whether a transaction with a number in {@code (after, last]} is in progress. */
+    public boolean isAnyOpen(long after, long last) {
+        for (LargeTransaction transaction : byNumber.values()) {
+            if (transaction.number() > after && transaction.number() <= last) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * A transaction in progress is committed, within a group of records; see {@link #noteCommitted}.
+     *
+     * @param destinations the numbers of those that get its messages
+     */
+    void end(LargeTransaction transaction, long shift, long position, IntArrayList destinations) {
+        history.onCommitted(transaction.number(), shift + transaction.lastPlace(), destinations);
         byNumber.remove(transaction.number());
         noteCommitted(transaction.number(), shift, position);
     }
@@ -123,6 +146,7 @@ public final class LargeTransactions implements Recorded {
      * @param position where the journal says that it was committed
      */
     public void noteCommitted(long number, long shift, long position) {
+        history.restoreCommit(number, shift);
         shifts.put(number, shift);
         positions.put(number, position);
     }

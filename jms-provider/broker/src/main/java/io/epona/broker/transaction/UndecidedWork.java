@@ -70,7 +70,7 @@ final class UndecidedWork {
         properties.put(
                 "JMS_Epona_OriginalDestination",
                 (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(Part.DESTINATION));
-        StoredMessage copy = rewriter.toQueue(message, target.nameText(), properties);
+        StoredMessage copy = rewriter.toQueue(message, target.nameText(), properties, encoded.dueMs());
         space.publisher().publish(target, copy, null, null, false);
     }
 }

@@ -192,7 +192,7 @@ class TimedQueueTest {
     void shouldKeepWhatExpiredAndCannotGo() {
         add(1, PRIORITY, 100, 0);
         EntryChunk chunk = deadlines.pollDue(100);
-        queue.onDeadline(chunk, 100, (entry, index) -> queue.keepExpired(entry, index, 300));
+        queue.onDeadline(chunk, 100, (entry, index) -> Rescheduling.keepExpired(queue, entry, index, 300));
 
         assertEquals(300, deadlines.nextMs());
         assertEquals(List.of(), deliver(10, 200));

@@ -424,8 +424,8 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Has a durable subscription, which has no consumers, begin somewhere else: what is in it goes, and it gets what came to its
-     * topic since then. Returns once that is decided; the messages follow.
+     * Moves a durable subscription, which has no consumers, to a point in its topic's history. Backwards, consumed messages come
+     * again and none is removed; forwards, those before the point are. Returns when that is done, or has taken five seconds.
      *
      * @param clientId of the subscription; empty if there is only one of its name
      * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h}, or the

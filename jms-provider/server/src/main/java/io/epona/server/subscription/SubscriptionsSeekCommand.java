@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
         name = "seek",
         sortOptions = false,
         description = {
-            "Has a durable subscription begin elsewhere in the past: what is in it goes, and what its topic had since then",
-            "comes, consumed or not. Its consumers must be closed."
+            "Moves a durable subscription to a point in its topic's history. Backwards, consumed messages come again and",
+            "none is removed; forwards, those before the point are removed. Its consumers must be closed."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",

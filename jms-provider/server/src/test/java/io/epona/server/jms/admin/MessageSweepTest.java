@@ -1,5 +1,6 @@
 package io.epona.server.jms.admin;
 
+import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -174,6 +175,8 @@ class MessageSweepTest extends XaTest {
 
         assertEquals(new MessagesHandled(1, 0), move("slow.orders", "orders"));
 
+        assertEquals(1, queue("orders").delayed());
+        admin(admin -> admin.delayed("orders").reschedule("", Instant.ofEpochMilli(nowMs()), 1, count -> {}));
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Message received =

@@ -1,0 +1,234 @@
+package io.epona.broker.history;
+
+import io.epona.broker.effects.HistoryCommittedDecoder;
+import io.epona.broker.effects.HistoryDeletedDecoder;
+import io.epona.broker.effects.HistoryRescheduledDecoder;
+import io.epona.broker.effects.Kind;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.HistoryEffects;
+import io.epona.broker.store.Recorded;
+import io.epona.journal.Journal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * What happened to messages in the log after they were written, as far as a reader of history must know it in advance: they were
+ * rescheduled or cancelled, their destination was deleted, or their large transaction was committed.
+ *
+ * <p>Each fact is recorded after the messages that it is about, so it outlives them in the log. Compaction need not repeat it,
+ * and it is forgotten when they are dropped. Event loop only.
+ */
+public final class History implements Recorded {
+    /** The due time of a message that was cancelled. */
+    public static final long CANCELLED = -1;
+
+    private final EffectWriter effects;
+    private final LongSupplier lastNumber;
+    private final boolean isDurable;
+    private final DueTimes dueTimes = new DueTimes();
+    /** The last message number of each deleted destination. */
+    private final Map<Name, Long> deletions = new HashMap<>();
+    /** By the numbers of their transactions, which say when these began. */
+    private final TreeMap<Long, Commit> commits = new TreeMap<>();
+
+    private SegmentNumbers segments;
+    private long lastRecovered;
+
+    private record Name(boolean isQueue, String text) {}
+
+    /**
+     * A large transaction that was committed.
+     *
+     * @param lastMessage the highest number of its messages; if the destinations are unknown, the one before the lowest
+     * @param destinations the numbers of those that it delivered to, ascending; null if an older release recorded it
+     */
+    public record Commit(long lastMessage, int[] destinations) {
+        /** Whether it may have messages of the destination with this number. */
+        public boolean involves(int destination) {
+            return destinations == null || Arrays.binarySearch(destinations, destination) >= 0;
+        }
+    }
+
+    /**
+     * @param lastNumber the highest message number that was taken
+     * @param isDurable whether there is a log on disk; without one there is no history
+     */
+    public History(EffectWriter effects, LongSupplier lastNumber, boolean isDurable) {
+        this.effects = effects;
+        this.lastNumber = lastNumber;
+        this.isDurable = isDurable;
+    }
+
+    /** Called once, after recovery. */
+    public void open(Journal journal) {
+        segments = new SegmentNumbers(journal, lastNumber);
+    }
+
+    public SegmentNumbers segments() {
+        return segments;
+    }
+
+    /**
+     * Messages are due at another time, or {@link #CANCELLED}. The caller's next effect must end the group.
+     *
+     * @param numbers at most 65,534, of messages in the log
+     */
+    public void onRescheduled(LongArrayList numbers, long dueMs) {
+        if (isDurable && !numbers.isEmpty()) {
+            long[] duesMs = new long[numbers.size()];
+            Arrays.fill(duesMs, dueMs);
+            numbers.forEachOrderedLong(number -> dueTimes.put(number, dueMs));
+            new HistoryEffects(effects).rescheduled(numbers.toLongArray(), duesMs, false);
+        }
+    }
+
+    /** A destination is deleted, and no message of it has a higher number. The caller's next effect must end the group. */
+    public void onDeleted(boolean isQueue, String name, long lastMessage) {
+        if (isDurable) {
+            deletions.put(new Name(isQueue, name), lastMessage);
+            effects.joinNext(() -> new HistoryEffects(effects).deleted(isQueue, name, lastMessage, false));
+        }
+    }
+
+    /** A large transaction is committed, within the group that is open. */
+    public void onCommitted(long transaction, long lastMessage, IntArrayList destinations) {
+        if (isDurable) {
+            Commit commit = commit(lastMessage, destinations);
+            commits.put(transaction, commit);
+            new HistoryEffects(effects).committed(transaction, lastMessage, commit.destinations(), false);
+        }
+    }
+
+    private static Commit commit(long lastMessage, IntArrayList destinations) {
+        return new Commit(
+                lastMessage, Arrays.stream(destinations.toIntArray()).sorted().toArray());
+    }
+
+    /** Recovery: a large transaction was committed. Journals before effects version 7 say no more than that. */
+    public void restoreCommit(long transaction, long shift) {
+        commits.putIfAbsent(transaction, new Commit(shift, null));
+    }
+
+    /** When a message is or was due: 0 for at once, or {@link #CANCELLED}. */
+    public long dueMs(long number, long sentDueMs) {
+        return dueTimes.get(number, sentDueMs);
+    }
+
+    /** Messages to this name with numbers up to the result belong to destinations that were deleted. */
+    public long deletedUpTo(boolean isQueue, String name) {
+        return deletions.getOrDefault(new Name(isQueue, name), 0L);
+    }
+
+    /** The commit of a large transaction; null if it is unknown. */
+    public Commit commitOf(long transaction) {
+        return commits.get(transaction);
+    }
+
+    /** The log has every message of the destination with this number that has a higher number than the result. */
+    public long completeAfter(int destination) {
+        long dropped = segments.dropped();
+        long last = dropped;
+        for (Commit truncated : commits.headMap(dropped, true).values()) {
+            last = truncated.involves(destination) ? Math.max(last, truncated.lastMessage()) : last;
+        }
+        return last;
+    }
+
+    /** Whether a large transaction with a number in {@code (after, last]} was committed after a message. */
+    public boolean isAnyCommittedAfter(long after, long last, long message) {
+        for (Commit commit :
+                commits.subMap(after, false, Math.max(after, last), true).values()) {
+            if (commit.lastMessage() > message) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the log may have a committed large transaction. */
+    public boolean hasCommits() {
+        return !commits.isEmpty();
+    }
+
+    /** The highest message number that recovery has read here: new messages must have higher ones. */
+    public long lastRecovered() {
+        return lastRecovered;
+    }
+
+    /**
+     * Recovery: applies one effect, if it is about history.
+     *
+     * @return false if it is another effect
+     */
+    public boolean apply(int type, DirectBuffer buffer, int offset) {
+        switch (type) {
+            case HistoryRescheduledDecoder.TEMPLATE_ID ->
+                new HistoryRescheduledDecoder()
+                        .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                        .messages()
+                        .forEach(message -> dueTimes.put(message.number(), message.dueMs()));
+            case HistoryDeletedDecoder.TEMPLATE_ID ->
+                restore(new HistoryDeletedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
+            case HistoryCommittedDecoder.TEMPLATE_ID ->
+                restore(new HistoryCommittedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void restore(HistoryDeletedDecoder effect) {
+        lastRecovered = Math.max(lastRecovered, effect.lastMessage());
+        deletions.merge(new Name(effect.kind() == Kind.QUEUE, effect.name()), effect.lastMessage(), Math::max);
+    }
+
+    private void restore(HistoryCommittedDecoder effect) {
+        lastRecovered = Math.max(lastRecovered, effect.lastMessage());
+        IntArrayList destinations = new IntArrayList();
+        effect.destinations().forEach(each -> destinations.addInt((int) each.destination()));
+        commits.put(effect.transaction(), commit(effect.lastMessage(), destinations));
+    }
+
+    @Override
+    public List<Consumer<EffectWriter>> statements() {
+        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+        for (DueTimes.Block block : dueTimes.blocks()) {
+            // A block may be split before its turn, so the statement covers the range that it has now.
+            long first = block.firstNumber();
+            long last = block.lastNumber();
+            statements.add(to -> dueTimes.blocks(first, last)
+                    .forEach(part -> new HistoryEffects(to).rescheduled(part.numbers(), part.duesMs(), true)));
+        }
+        deletions.forEach((name, last) ->
+                statements.add(to -> new HistoryEffects(to).deleted(name.isQueue(), name.text(), last, true)));
+        commits.forEach((transaction, commit) -> statements.add(to ->
+                new HistoryEffects(to).committed(transaction, commit.lastMessage(), commit.destinations(), true)));
+        return statements;
+    }
+
+    @Override
+    public boolean recordAgain(long position, EffectWriter to, int limit) {
+        return true;
+    }
+
+    @Override
+    public void forgetBefore(long position) {
+        if (!dueTimes.isEmpty() || !deletions.isEmpty() || !commits.isEmpty()) {
+            long dropped = segments.dropped();
+            dueTimes.forgetUpTo(dropped);
+            deletions.values().removeIf(last -> last <= dropped);
+            commits.headMap(dropped, true).values().removeIf(commit -> commit.lastMessage() <= dropped);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.epona.broker.history;
+
+import io.epona.broker.effects.MessageAddedDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.NumbersGivenDecoder;
+import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.HistoryEffects;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.RecordView;
+import io.epona.protocol.Durability;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maps segments to message numbers. Numbers ascend through the log, so the first record of a segment that names a new number bounds
+ * all that came before it. No clock is involved: numbers may be ahead of it. Event loop only.
+ */
+public final class SegmentNumbers {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentNumbers.class);
+    private static final long UNKNOWN = -1;
+
+    private final Journal journal;
+    private final LongSupplier lastNumber;
+    /** The bounds that were looked up, by the base of their segments. */
+    private final TreeMap<Long, Long> bounds = new TreeMap<>();
+
+    private final RecordView record = new RecordView();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private long markedEnd = UNKNOWN;
+
+    SegmentNumbers(Journal journal, LongSupplier lastNumber) {
+        this.journal = journal;
+        this.lastNumber = lastNumber;
+    }
+
+    /** A duty cycle ends. If it began a segment, records the last number, so that the bound is tight and found soon. */
+    public void markNewSegment(EffectWriter effects) {
+        if (journal.appendPosition() <= markedEnd) {
+            return;
+        }
+        // In earlier versions, this effect says that segments were dropped.
+        if (markedEnd != UNKNOWN && effects.format().allows(HistoryEffects.VERSION)) {
+            effects.need(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
+        }
+        markedEnd = endOf(segmentAt(journal.appendPosition()));
+    }
+
+    /** No message that arrived before the segment with this position has a higher number. Blocks for a read, once a segment. */
+    public long before(long position) {
+        JournalSegment segment = segmentAt(position);
+        Long known = segment.basePosition() == 0 ? Long.valueOf(0) : bounds.get(segment.basePosition());
+        if (known != null) {
+            return known;
+        }
+        long bound = probe(segment);
+        while (bound == UNKNOWN && endOf(segment) < journal.appendPosition()) {
+            segment = journal.segment(endOf(segment));
+            bound = bounds.containsKey(segment.basePosition()) ? bounds.get(segment.basePosition()) : probe(segment);
+        }
+        if (bound == UNKNOWN) {
+            return lastNumber.getAsLong();
+        }
+        bounds.headMap(journal.oldestPosition()).clear();
+        bounds.put(segmentAt(position).basePosition(), bound);
+        return bound;
+    }
+
+    /** No message that has left the log has a higher number. */
+    public long dropped() {
+        return before(journal.oldestPosition());
+    }
+
+    /** The start of the last segment before which no message has a higher number; the log's start if there is none. */
+    public long startFor(long number) {
+        long low = journal.oldestPosition();
+        long high = segmentAt(journal.appendPosition()).basePosition();
+        while (low < high) {
+            long middle = segmentAt(Math.max(endOf(segmentAt(low)), (low + high) >>> 1))
+                    .basePosition();
+            if (before(middle) <= number) {
+                low = middle;
+            } else {
+                high = segmentAt(middle - 1).basePosition();
+            }
+        }
+        return low;
+    }
+
+    private JournalSegment segmentAt(long position) {
+        return journal.segment(Math.max(journal.oldestPosition(), Math.min(position, journal.appendPosition() - 1)));
+    }
+
+    private static long endOf(JournalSegment segment) {
+        return segment.basePosition() + segment.length();
+    }
+
+    private long probe(JournalSegment segment) {
+        JournalCursor cursor =
+                journal.cursor(segment.basePosition(), Math.min(endOf(segment), journal.appendPosition()));
+        long bound = UNKNOWN;
+        try {
+            while (bound == UNKNOWN && cursor.next(record)) {
+                bound = boundOfRecord();
+            }
+        } catch (JournalFailedException e) {
+            // The next segment's bound holds for this one, too.
+            LOGGER.warn("segment cannot be read: segment={} cause={}", segment.file(), e.getMessage());
+        }
+        return bound;
+    }
+
+    private long boundOfRecord() {
+        return switch (record.type()) {
+            case MessageAddedDecoder.TEMPLATE_ID ->
+                new MessageAddedDecoder()
+                                .wrapAndApplyHeader(record.buffer(), record.offset(), header)
+                                .number()
+                        - 1;
+            case PendingCommittedDecoder.TEMPLATE_ID ->
+                new PendingCommittedDecoder()
+                                .wrapAndApplyHeader(record.buffer(), record.offset(), header)
+                                .shift()
+                        - 1;
+            case NumbersGivenDecoder.TEMPLATE_ID ->
+                new NumbersGivenDecoder()
+                        .wrapAndApplyHeader(record.buffer(), record.offset(), header)
+                        .lastMessage();
+            default -> UNKNOWN;
+        };
+    }
+}

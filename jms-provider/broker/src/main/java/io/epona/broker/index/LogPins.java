@@ -1,0 +1,104 @@
+package io.epona.broker.index;
+
+import io.epona.broker.agent.BrokerLoop;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The positions from which readers still need the log. A pin is a lease: one that is not renewed within two sweeps is released,
+ * so a reader whose client has gone needs no cleanup. Event loop only.
+ */
+public final class LogPins {
+    private static final long SWEEP_MS = 10_000;
+
+    private final IndexedLog log;
+    private final BrokerLoop loop;
+    private final List<Pin> held = new ArrayList<>();
+    private boolean isSweepScheduled;
+
+    LogPins(IndexedLog log, BrokerLoop loop) {
+        this.log = log;
+        this.loop = loop;
+    }
+
+    /** One reader's claim on the log, and the only way to walk it. It holds nothing until it is used. */
+    public final class Pin {
+        private long position = Long.MAX_VALUE;
+        private boolean isRenewed;
+        private boolean isLeased = true;
+
+        /**
+         * Walks a part of the log, and pins it.
+         *
+         * @param sought what is to be found, though other records may come, too; null for all
+         */
+        public LogWalk walk(long start, long limit, Sought sought) {
+            renew(Math.min(position, start));
+            return log.walk(start, limit, sought);
+        }
+
+        /** The reader is active, and needs the log from here on. */
+        public void renew(long newPosition) {
+            if (position == Long.MAX_VALUE) {
+                held.add(this);
+                scheduleSweep();
+            }
+            position = newPosition;
+            isRenewed = true;
+        }
+
+        /** It holds until {@link #release}, for a reader that the broker itself drives. */
+        public void keep() {
+            isLeased = false;
+        }
+
+        /** Whether it ends by itself. */
+        public boolean isLeased() {
+            return isLeased;
+        }
+
+        /** The reader needs nothing any more. */
+        public void release() {
+            if (position != Long.MAX_VALUE) {
+                position = Long.MAX_VALUE;
+                held.remove(this);
+            }
+        }
+    }
+
+    public Pin newPin() {
+        return new Pin();
+    }
+
+    /** The lowest pinned position, {@link Long#MAX_VALUE} if there is none. */
+    public long oldest() {
+        long oldest = Long.MAX_VALUE;
+        for (int i = 0; i < held.size(); i++) {
+            // A reader whose position was dropped nevertheless will fail, and needs nothing.
+            long position = held.get(i).position;
+            oldest = position < log.journal().oldestPosition() ? oldest : Math.min(oldest, position);
+        }
+        return oldest;
+    }
+
+    private void scheduleSweep() {
+        if (!isSweepScheduled) {
+            isSweepScheduled = true;
+            loop.schedule(SWEEP_MS, this::sweep);
+        }
+    }
+
+    private void sweep() {
+        isSweepScheduled = false;
+        for (Pin pin : List.copyOf(held)) {
+            if (pin.isLeased && !pin.isRenewed) {
+                pin.release();
+            }
+            pin.isRenewed = false;
+        }
+        if (!held.isEmpty()) {
+            scheduleSweep();
+        }
+        loop.requestCycle();
+    }
+}

@@ -1,0 +1,184 @@
+package io.epona.broker.past;
+
+import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.delivery.Deliveries;
+import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueWalk;
+import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.store.MessageRewriter;
+import io.epona.journal.JournalFailedException;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * One seek of a durable subscription: merges the topic's history into what the subscription has, in short tasks.
+ *
+ * <p>A message that comes again keeps its number. So it takes its old place among the others, one that is still there is
+ * recognised, and every step can be repeated after a crash. Nothing is removed while history is read. Only if nothing came again,
+ * the seek goes forwards, and then skips the messages before its point. The subscription accepts new messages throughout, but
+ * delivers nothing before the end.
+ */
+final class Seek {
+    private static final int TASK_LENGTH = 288 * 1024;
+    private static final int SKIP_LIMIT = 1_000;
+    private static final long DISK_PAUSE_MS = 1;
+
+    /** Nobody waits longer for the end: requests time out. */
+    private static final long WAIT_MS = 5_000;
+
+    private final Latecomers owner;
+    private final BrokerState state;
+    private final Deliveries deliveries;
+    private final MessageQueue queue;
+    private final HistoryReader reader;
+    private final MessageRewriter rewriter = new MessageRewriter();
+    private final List<Runnable> waiters = new ArrayList<>(1);
+    private BrokerLoop.Timer waitTimer;
+    private int skipPriority = MessageQueue.PRIORITIES - 1;
+    private long skipNumber;
+    private boolean isRead;
+    private boolean isThere;
+    private boolean isOver;
+    private String gap;
+
+    Seek(Latecomers owner, Deliveries deliveries, MessageQueue queue, HistoryReader reader) {
+        this.owner = owner;
+        this.state = owner.state();
+        this.deliveries = deliveries;
+        this.queue = queue;
+        this.reader = reader;
+        reader.keepPinned();
+        queue.awaitedHolders().setSuspended(true);
+        owner.loop().schedule(0, this::run);
+    }
+
+    /** Runs a task when the seek has ended, or after a few seconds. */
+    void whenDone(Runnable task) {
+        if (waiters.isEmpty()) {
+            waitTimer = owner.loop().schedule(WAIT_MS, this::releaseWaiters);
+        }
+        waiters.add(task);
+    }
+
+    /** Why history is missing, null if none is. */
+    String gap() {
+        return gap;
+    }
+
+    private void run() {
+        if (isOver) {
+            return;
+        } else if (queue.isDiscarded()) {
+            end();
+            return;
+        } else if (owner.throttle().isDiskBusy()) {
+            owner.loop().schedule(DISK_PAUSE_MS, this::run);
+            return;
+        }
+        if (!isRead) {
+            state.effects().patient(true).run(this::read);
+        } else if (skipSome()) {
+            end();
+            return;
+        }
+        owner.loop().schedule(0, this::run);
+    }
+
+    private void read() {
+        try {
+            reader.refill(TASK_LENGTH);
+            state.effects().joinNext(this::merge);
+            isRead |= reader.isAtEnd();
+        } catch (JournalFailedException e) {
+            onGap(e.getMessage());
+            isRead = !reader.skipGap();
+        }
+        owner.note(Progress.MERGED, queue, reader.number());
+    }
+
+    private void merge() {
+        while (!isRead && reader.next(Long.MAX_VALUE)) {
+            isThere = false;
+            queue.show(reader.number(), reader.priority(), (chunk, index) -> isThere = true);
+            if (!isThere) {
+                bringBack();
+            }
+        }
+    }
+
+    private void bringBack() {
+        owner.forget(Progress.SKIP_TO, queue);
+        if (owner.throttle().isDiskFull()
+                || !owner.throttle().hasRoomFor(reader.message().length())) {
+            // To wait for room would keep consumers from the backlog, which may be what fills the disk.
+            onGap(owner.throttle().describeFullDisk());
+            isRead = true;
+        } else {
+            // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
+            ObservedQueue.release(queue);
+            long dueMs = reader.dueMs(owner.nowMs());
+            state.publisher().storeAgain(queue, rewriter.thereAgain(reader.message(), dueMs), reader.number());
+        }
+    }
+
+    /** The missing messages may be ones that were consumed, so the seek counts as one that goes backwards. */
+    private void onGap(String reason) {
+        gap = reason;
+        Latecomers.logLoss(queue, reason);
+        owner.forget(Progress.SKIP_TO, queue);
+    }
+
+    /** @return whether all messages before the point are skipped, if any are to be */
+    private boolean skipSome() {
+        long last = state.producers().lastSequence(Progress.SKIP_TO.producerOf(queue));
+        QueueWalk walk = new QueueWalk(queue, last, skipPriority, skipNumber);
+        ScanBudget budget = new ScanBudget();
+        budget.refill(1);
+        List<EntryChunk> chunks = new ArrayList<>();
+        IntArrayList indexes = new IntArrayList();
+        while (chunks.size() < SKIP_LIMIT && walk.next(budget)) {
+            if (walk.chunk().dueMs(walk.index()) == 0) {
+                chunks.add(walk.chunk());
+                indexes.addInt(walk.index());
+            }
+        }
+        skipPriority = walk.priority();
+        skipNumber = walk.number();
+        LongArrayList removed = new LongArrayList();
+        for (int i = 0; i < chunks.size(); i++) {
+            deliveries.traffic().history().onLeft(queue, chunks.get(i).number(indexes.getInt(i)), "removed");
+            deliveries.remove(queue, chunks.get(i), indexes.getInt(i), removed);
+        }
+        deliveries.traffic().onTaken(queue, chunks.size());
+        state.effects().messagesRemoved(queue.number(), removed, true);
+        return walk.isAtEnd();
+    }
+
+    /** Ends it where it is. */
+    void end() {
+        isOver = true;
+        reader.close();
+        owner.endSeek(queue);
+        if (!queue.isDiscarded()) {
+            // After a crash the seek would go on, and bring back what was consumed in between.
+            queue.withhold(0, state.effects().lastPosition());
+            state.destinations().targets().backlogs().index(queue);
+            queue.awaitedHolders().setSuspended(false);
+        }
+        releaseWaiters();
+    }
+
+    private void releaseWaiters() {
+        if (waitTimer != null) {
+            waitTimer.cancel();
+        }
+        List<Runnable> released = List.copyOf(waiters);
+        waiters.clear();
+        released.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,40 @@
+package io.epona.broker.queue;
+
+/** Adds messages to a queue at the places of their numbers. That moves other entries, so none may be in flight. */
+public final class Insertion {
+    private Insertion() {}
+
+    /** A message that never expires; see {@link MessageQueue#add} and {@link EntryGroup}. */
+    public record Entry(long number, long position, int length, int priority, long dueMs, int traits, long group) {}
+
+    /** Adds a message to a queue that does not have it; in between others only if the queue is suspended. */
+    public static void add(MessageQueue queue, Entry entry) {
+        Lane lane = queue.lanes[entry.priority()];
+        if (lane == null || lane.last() == null || lane.last().lastNumber() < entry.number()) {
+            queue.add(
+                    entry.number(),
+                    entry.position(),
+                    entry.length(),
+                    entry.priority(),
+                    0,
+                    entry.dueMs(),
+                    entry.traits());
+            if (entry.group() != EntryGroup.NONE) {
+                queue.setLastGroup(entry.priority(), entry.group());
+            }
+            return;
+        }
+        assert queue.lockedCount() == 0 && !lane.find(entry.number()) : "message is there, or others are in flight";
+        queue.restore(
+                entry.number(), entry.position(), entry.length(), entry.priority(), 0, entry.dueMs(), entry.traits());
+        queue.addedCount++;
+        queue.delayedCount += entry.dueMs() == 0 ? 0 : 1;
+        if (entry.group() != EntryGroup.NONE) {
+            queue.requireGroups();
+        }
+        lane.find(entry.number());
+        lane.foundChunk().setGroup(lane.foundIndex(), entry.group());
+        lane.requireDeadline(lane.foundChunk(), lane.foundIndex());
+        lane.resetCursor();
+    }
+}

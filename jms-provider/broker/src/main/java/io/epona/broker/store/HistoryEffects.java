@@ -1,0 +1,90 @@
+package io.epona.broker.store;
+
+import io.epona.broker.effects.HistoryCommittedEncoder;
+import io.epona.broker.effects.HistoryDeletedEncoder;
+import io.epona.broker.effects.HistoryRescheduledEncoder;
+import io.epona.broker.effects.Kind;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import java.nio.charset.StandardCharsets;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Encodes the effects about history, by way of an {@link EffectWriter}. Writes nothing while a node of the cluster does not
+ * support them; the leader then knows these facts until it stops.
+ */
+public final class HistoryEffects {
+    /** The effects version that has them. */
+    public static final int VERSION = 7;
+
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    private final EffectWriter effects;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+    /** Writes to where that one writes. */
+    public HistoryEffects(EffectWriter effects) {
+        this.effects = effects;
+    }
+
+    /** Messages are due at these times, or never. */
+    public void rescheduled(long[] numbers, long[] duesMs, boolean endsGroup) {
+        if (!effects.format().allows(VERSION)) {
+            return;
+        }
+        int length = HEADER
+                + HistoryRescheduledEncoder.BLOCK_LENGTH
+                + HistoryRescheduledEncoder.MessagesEncoder.HEADER_SIZE
+                + numbers.length * HistoryRescheduledEncoder.MessagesEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = effects.claim(HistoryRescheduledEncoder.TEMPLATE_ID, length);
+        HistoryRescheduledEncoder.MessagesEncoder group = new HistoryRescheduledEncoder()
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .messagesCount(numbers.length);
+        for (int i = 0; i < numbers.length; i++) {
+            group.next().number(numbers[i]).dueMs(duesMs[i]);
+        }
+        effects.commit(endsGroup);
+    }
+
+    /** Messages to this name, up to a number, belong to a destination that was deleted. */
+    public void deleted(boolean isQueue, String name, long lastMessage, boolean endsGroup) {
+        if (!effects.format().allows(VERSION)) {
+            return;
+        }
+        byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
+        int length =
+                HEADER + HistoryDeletedEncoder.BLOCK_LENGTH + HistoryDeletedEncoder.nameHeaderLength() + encoded.length;
+        MutableDirectBuffer buffer = effects.claim(HistoryDeletedEncoder.TEMPLATE_ID, length);
+        new HistoryDeletedEncoder()
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .lastMessage(lastMessage)
+                .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
+                .putName(encoded, 0, encoded.length);
+        effects.commit(endsGroup);
+    }
+
+    /**
+     * A large transaction has delivered to these destinations. Writes nothing if they are unknown (null) or too many for a
+     * record: readers then assume all.
+     */
+    public void committed(long transaction, long lastMessage, int[] destinations, boolean endsGroup) {
+        if (!effects.format().allows(VERSION)
+                || destinations == null
+                || destinations.length > HistoryCommittedEncoder.DestinationsEncoder.countMaxValue()) {
+            return;
+        }
+        int length = HEADER
+                + HistoryCommittedEncoder.BLOCK_LENGTH
+                + HistoryCommittedEncoder.DestinationsEncoder.HEADER_SIZE
+                + destinations.length * HistoryCommittedEncoder.DestinationsEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = effects.claim(HistoryCommittedEncoder.TEMPLATE_ID, length);
+        HistoryCommittedEncoder.DestinationsEncoder group = new HistoryCommittedEncoder()
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .transaction(transaction)
+                .lastMessage(lastMessage)
+                .destinationsCount(destinations.length);
+        for (int destination : destinations) {
+            group.next().destination(destination);
+        }
+        effects.commit(endsGroup);
+    }
+}
