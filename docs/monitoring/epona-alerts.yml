@@ -36,6 +36,24 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is near its budget of sockets, at which it rejects connections"
+      - alert: EponaQuarantine
+        expr: epona_quarantined_messages > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} damaged messages in epona.quarantine"
+      - alert: EponaJournalDamaged
+        expr: increase(epona_damaged_records_total[1h]) > 0 or (epona_damaged_records_total > 0 and time() - epona_start_time_seconds < 3600)
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} found damage in its journal: check its disk"
+      - alert: EponaDamageInTransit
+        expr: increase(epona_damaged_in_transit_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees messages damaged on the network"
       - alert: EponaDiskFillsUp
         expr: predict_linear(epona_disk_free_bytes[1h], 4 * 3600) < 0 and epona_disk_free_bytes < 20e9
         for: 15m

@@ -22,6 +22,8 @@
             <type name="length" primitiveType="uint32" maxValue="1073741824" />
             <type name="varData" primitiveType="uint8" length="0" />
         </composite>
+        <!-- CRC-32C of an encoded message; 0 if there is none -->
+        <type name="checksum" primitiveType="int32" presence="optional" nullValue="0" sinceVersion="7" />
         <enum name="Kind" encodingType="uint8">
             <validValue name="QUEUE">1</validValue>
             <validValue name="TOPIC">2</validValue>
@@ -59,6 +61,7 @@
         <field name="producerId" id="2" type="int64" />
         <field name="sequence" id="3" type="int64" />
         <field name="spilled" id="4" type="uint8" />
+        <field name="checksum" id="7" type="checksum" sinceVersion="7" />
         <group name="targets" id="5" dimensionType="groupSizeEncoding">
             <field name="queue" id="1" type="uint32" />
         </group>
@@ -102,6 +105,7 @@
     <sbe:message name="MessageRelocated" id="11">
         <field name="number" id="1" type="int64" />
         <field name="spilled" id="2" type="uint8" />
+        <field name="checksum" id="5" type="checksum" sinceVersion="7" />
         <group name="targets" id="3" dimensionType="groupSizeEncoding">
             <field name="queue" id="1" type="uint32" />
             <field name="deliveryCount" id="2" type="uint16" />
@@ -143,6 +147,7 @@
         <field name="place" id="2" type="int64" />
         <field name="destination" id="3" type="uint32" />
         <field name="spilled" id="4" type="uint8" />
+        <field name="checksum" id="6" type="checksum" sinceVersion="7" />
         <data name="message" id="5" type="data" />
     </sbe:message>
     <!-- In a checkpoint only: a run of messages of one priority that a large transaction has sent to a destination, packed as
@@ -173,6 +178,7 @@
          is prepared, in the same group; a branch has a number from the same range as messages. -->
     <sbe:message name="BranchSent" id="30">
         <field name="branch" id="1" type="int64" />
+        <field name="checksum" id="3" type="checksum" sinceVersion="7" />
         <data name="message" id="2" type="data" />
     </sbe:message>
     <!-- Messages of a queue are locked by a branch. -->

@@ -93,6 +93,20 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
      */
     void read(long position, RecordView view);
 
+    /**
+     * Copies bytes of a segment file as they are, to salvage a {@linkplain JournalFailedException#isDamage damaged} record.
+     *
+     * @param length cut off at the end of the segment; zeros stand for what the file lacks
+     */
+    default byte[] readUnchecked(long position, int length) {
+        throw new IllegalArgumentException("journal has no files: position=" + position);
+    }
+
+    /** Whether other nodes keep copies of the records in files of their own. */
+    default boolean isReplicated() {
+        return false;
+    }
+
     /** From the start of the oldest segment to the append position. */
     long logLength();
 

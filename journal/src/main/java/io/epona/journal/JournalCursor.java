@@ -15,6 +15,14 @@ public interface JournalCursor {
      */
     boolean next(RecordView view);
 
+    /**
+     * After {@link #next} has reported {@linkplain JournalFailedException#isDamage damage} at {@link #position}: moves on to
+     * the next intact record, or to where the segment's records end. That may be beyond the limit.
+     */
+    default void skipDamage() {
+        throw new IllegalStateException("journal has no files that could be damaged: position=" + position());
+    }
+
     /** Where the next record is looked for. */
     long position();
 }

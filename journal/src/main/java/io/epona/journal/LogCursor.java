@@ -97,13 +97,66 @@ final class LogCursor implements JournalCursor {
         }
     }
 
+    /**
+     * The damaged record's length cannot be trusted, so each place is tried where a record could start. A checksum covers the
+     * record's position, so a copy of a record inside a body does not pass.
+     */
+    @Override
+    public void skipDamage() {
+        int segment = catalog.requireIndexOf(position);
+        long end = Math.min(catalog.recordEnd(segment), durablePosition.getAsLong());
+        try {
+            do {
+                position += Long.BYTES;
+            } while (position < end && !isAtIntactRecord(segment, end));
+        } catch (IOException e) {
+            throw new JournalFailedException("cannot read a record: " + place(segment), e);
+        }
+    }
+
+    private boolean isAtIntactRecord(int segment, long end) throws IOException {
+        if (!load(segment, RecordFormat.HEADER_LENGTH)) {
+            // The file ends here, and nothing intact follows.
+            position = end;
+            return false;
+        }
+        int bodyLength = RecordFormat.bodyLength(view, index());
+        return RecordFormat.isPlausible(view, index())
+                && fits(bodyLength, end)
+                && load(segment, RecordFormat.recordLength(bodyLength))
+                && storedChecksum() == computedChecksum(RecordFormat.recordLength(bodyLength));
+    }
+
+    private boolean fits(int bodyLength, long end) {
+        return bodyLength >= 0
+                && bodyLength <= RecordFormat.MAX_BODY_LENGTH
+                && position + RecordFormat.recordLength(bodyLength) <= end;
+    }
+
+    private int storedChecksum() {
+        return view.getInt(index() + RecordFormat.CRC_OFFSET);
+    }
+
+    private int computedChecksum(int length) {
+        int computed = checksum.compute(bytes.clear(), index(), length, position);
+        bytes.clear();
+        return computed;
+    }
+
     private int index() {
         return (int) (position - windowStart);
     }
 
     private void require(int segment, int length) throws IOException {
+        if (!load(segment, length)) {
+            throw JournalFailedException.damage("segment ends within a record: " + place(segment));
+        }
+    }
+
+    /** Brings bytes from the position on into the window; false if the file ends before them. */
+    private boolean load(int segment, int length) throws IOException {
         if (position >= windowStart && position + length <= windowEnd) {
-            return;
+            return true;
         }
         if (length > bytes.capacity()) {
             allocate(FileWindow.grownCapacity(bytes.capacity(), length));
@@ -113,29 +166,22 @@ final class LogCursor implements JournalCursor {
         windowStart = position;
         windowEnd = position;
         windowEnd += catalog.read(segment, position - catalog.base(segment), bytes);
-        if (position + length > windowEnd) {
-            throw new JournalFailedException("segment ends within a record: " + place(segment));
-        }
+        return position + length <= windowEnd;
     }
 
     private int checkedBodyLength(int segment) {
         int bodyLength = RecordFormat.bodyLength(view, index());
-        if (RecordFormat.type(view, index()) == 0
-                || bodyLength < 0
-                || bodyLength > RecordFormat.MAX_BODY_LENGTH
-                || position + RecordFormat.recordLength(bodyLength) > catalog.recordEnd(segment)) {
-            throw new JournalFailedException("no record starts at this position: " + place(segment));
+        if (RecordFormat.type(view, index()) == 0 || !fits(bodyLength, catalog.recordEnd(segment))) {
+            throw JournalFailedException.damage("no record starts at this position: " + place(segment));
         }
         return bodyLength;
     }
 
     private void verify(int segment, int length) {
-        bytes.clear();
-        int expected = bytes.getInt(index() + RecordFormat.CRC_OFFSET);
-        int actual = checksum.compute(bytes, index(), length, position);
-        bytes.clear();
+        int expected = storedChecksum();
+        int actual = computedChecksum(length);
         if (expected != actual) {
-            throw new JournalFailedException("checksum of a record does not match: " + place(segment) + " expected="
+            throw JournalFailedException.damage("checksum of a record does not match: " + place(segment) + " expected="
                     + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
         }
     }

@@ -47,6 +47,17 @@ final class RecordReader {
         }
     }
 
+    byte[] readUnchecked(long position, int length) {
+        int segment = catalog.requireIndexOf(position);
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(length, catalog.end(segment) - position));
+        try {
+            catalog.read(segment, position - catalog.base(segment), bytes);
+        } catch (IOException e) {
+            throw new JournalFailedException("cannot read a damaged record: position=" + position, e);
+        }
+        return bytes.array();
+    }
+
     private void readFrom(int segment, long position, RecordView view, long durablePosition) throws IOException {
         BlockCache.Block block = cache.get(segment, position, durablePosition);
         int available = block.available(position);
@@ -81,7 +92,8 @@ final class RecordReader {
             BlockCache.Block block = cache.get(segment, at, durablePosition);
             int count = Math.min(length - done, block.available(at));
             if (count == 0) {
-                throw new IOException("segment ends within a record: offset=" + (at - catalog.base(segment)));
+                throw JournalFailedException.damage("segment ends within a record: segment="
+                        + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position);
             }
             assembled.putBytes(done, block.view(), block.offset(at), count);
             done += count;
@@ -95,7 +107,7 @@ final class RecordReader {
                 || bodyLength < 0
                 || bodyLength > RecordFormat.MAX_BODY_LENGTH
                 || position + RecordFormat.recordLength(bodyLength) > end) {
-            throw new JournalFailedException("no record starts at this position: segment="
+            throw JournalFailedException.damage("no record starts at this position: segment="
                     + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position);
         }
         return RecordFormat.recordLength(bodyLength);
@@ -107,7 +119,7 @@ final class RecordReader {
         int actual = checksum.compute(bytes, offset, length, position);
         bytes.clear();
         if (expected != actual) {
-            throw new JournalFailedException("checksum of a record does not match: segment="
+            throw JournalFailedException.damage("checksum of a record does not match: segment="
                     + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position + " expected="
                     + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
         }

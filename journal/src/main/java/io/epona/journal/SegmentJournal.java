@@ -448,6 +448,11 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
+    public byte[] readUnchecked(long position, int length) {
+        return reader.readUnchecked(position, length);
+    }
+
+    @Override
     public int maxRecordLength() {
         return RecordFormat.MAX_BODY_LENGTH;
     }

@@ -119,6 +119,7 @@ class FailureTest {
             disk.failReadsOf(SegmentHeader.fileName(0), error);
             JournalFailedException e = assertThrows(JournalFailedException.class, () -> journal.read(position));
             assertSame(error, e.getCause());
+            assertFalse(e.isDamage());
             JournalCursor cursor =
                     journal.journal().cursor(position, journal.journal().appendPosition());
             assertThrows(JournalFailedException.class, () -> cursor.next(new RecordView()));

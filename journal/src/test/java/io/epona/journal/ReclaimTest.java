@@ -325,6 +325,30 @@ class ReclaimTest {
     }
 
     @Test
+    void shouldSkipToTheNextSegmentIfNothingIntactFollowsTheDamage() throws Exception {
+        try (TestJournal test = TestJournal.open(disk, TestJournal.config().build())) {
+            appendSegments(test, 3);
+            test.flushAndAwait();
+            test.appendGroup(1);
+            long start = test.appended.get(1).position();
+            disk.open(SegmentHeader.fileName(0))
+                    .write(start, java.nio.ByteBuffer.allocate((int) (SEGMENT_LENGTH - start)));
+            JournalCursor cursor = test.journal().cursor(start, test.journal().appendPosition());
+            RecordView view = new RecordView();
+            assertThrows(JournalFailedException.class, () -> cursor.next(view));
+
+            cursor.skipDamage();
+
+            assertTrue(cursor.next(view));
+            Entry first = test.appended.stream()
+                    .filter(entry -> entry.position() >= SEGMENT_LENGTH)
+                    .findFirst()
+                    .orElseThrow();
+            assertEquals(first.position(), view.position());
+        }
+    }
+
+    @Test
     void shouldSayThatAWalkedRecordIsDamagedAndGoOnAppending() throws Exception {
         JournalConfig config = TestJournal.config().build();
         try (TestJournal test = TestJournal.open(disk, config)) {
@@ -341,6 +365,10 @@ class ReclaimTest {
             JournalFailedException e = assertThrows(JournalFailedException.class, () -> cursor.next(view));
 
             assertTrue(e.getMessage().contains("position=" + damaged.position()), e.getMessage());
+            assertTrue(e.isDamage());
+            cursor.skipDamage();
+            assertTrue(cursor.next(view));
+            assertEquals(test.appended.get(2).position(), view.position());
             test.appendGroup(1);
             test.flushAndAwait();
         }

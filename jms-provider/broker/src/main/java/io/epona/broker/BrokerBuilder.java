@@ -19,6 +19,8 @@ import java.util.function.UnaryOperator;
 
 /** The settings of an {@link EponaBroker}. Not thread-safe. */
 public final class BrokerBuilder {
+    private static final long DEFAULT_SCRUB_RATE = 4 * 1024 * 1024;
+
     private static final int MAX_PORT = 65_535;
 
     private Path directory;
@@ -38,6 +40,7 @@ public final class BrokerBuilder {
     private Path rights;
     private Boolean isAnonymousAllowed;
     private CoreSettings.Transactions transactions = CoreSettings.Transactions.DEFAULT;
+    private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
     private Replica replica;
 
@@ -263,6 +266,19 @@ public final class BrokerBuilder {
 
     Durability durability() {
         return durability;
+    }
+
+    /** How many bytes of the journal the daily scrub checks per second at most; 0 turns it off. The default is 4 MiB. */
+    public BrokerBuilder scrubRate(long bytesPerSecond) {
+        if (bytesPerSecond < 0) {
+            throw new IllegalArgumentException("scrub rate is negative: bytesPerSecond=" + bytesPerSecond);
+        }
+        scrubRate = bytesPerSecond;
+        return this;
+    }
+
+    long scrubRate() {
+        return scrubRate;
     }
 
     /**

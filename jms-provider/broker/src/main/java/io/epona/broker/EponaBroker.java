@@ -116,6 +116,7 @@ public final class EponaBroker implements AutoCloseable {
                 access.start(core);
             }
             transport.start(core);
+            core.scrubAt(settings.scrubRate());
             if (access != null) {
                 access.catchUp();
             }

@@ -247,7 +247,9 @@ final class MessageSweeps {
                 }
                 budget.chargeMessage(chunk.length(index), filter.cost());
             }
-            if (isMeant(chunk, index, filter) && (!isOfDelayed || chunk.dueMs(index) != 0)) {
+            if (isMeant(chunk, index, filter)
+                    && (!isOfDelayed || chunk.dueMs(index) != 0)
+                    && (!isMove || deliveries.reader().intact(chunk, index) != null)) {
                 foundChunks.add(chunk);
                 foundIndexes.addInt(index);
                 bytes += isMove ? chunk.length(index) : 0;
@@ -322,7 +324,12 @@ final class MessageSweeps {
             EntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
             boolean wasInJournal = chunk.position(index) >= 0;
-            StoredMessage moved = rewriter.toQueue(deliveries.stored(chunk, index), targetName, chunk.dueMs(index));
+            StoredMessage original = deliveries.reader().intact(chunk, index);
+            if (original == null) {
+                // It was damaged since it was found, and is left to the quarantine.
+                continue;
+            }
+            StoredMessage moved = rewriter.toQueue(original, targetName, chunk.dueMs(index));
             state.publisher().publish(target, moved, null, null, !wasInJournal);
             removed.clear();
             deliveries.traffic().history().onLeft(queue, chunk.number(index), "moved");

@@ -5,10 +5,13 @@ import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.delivery.Exits;
+import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.Sheet;
 import io.epona.broker.session.Connections;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.MessageMemory;
 import io.epona.broker.transaction.Branch;
@@ -52,7 +55,12 @@ final class StatusReport implements Report {
             "supportedEffectsVersion",
             "syncNs",
             "failedRequests",
-            "limited");
+            "limited",
+            "quarantined",
+            "damagedRecords",
+            "damagedInTransit",
+            "scrubbedBytes",
+            "lastScrubMs");
 
     private final BrokerState state;
     private final Deliveries deliveries;
@@ -101,6 +109,8 @@ final class StatusReport implements Report {
         MessageMemory memory = state.stores().memory();
         BrokerLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
+        MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
+        DamageReports damage = state.stores().damage();
         sheet.add(
                 startedMs,
                 nowMs,
@@ -135,6 +145,11 @@ final class StatusReport implements Report {
                 (long) EffectsFormat.SUPPORTED,
                 journal.syncTimes().sumNs(),
                 connections.failedRequestCount(),
-                exits.limited());
+                exits.limited(),
+                quarantine == null ? 0L : quarantine.messageCount(),
+                damage.damagedRecords(),
+                deliveries.traffic().damagedInTransit(),
+                damage.scrubbedBytes(),
+                damage.lastScrubMs());
     }
 }

@@ -25,6 +25,8 @@ import io.epona.broker.delivery.Traffic;
 import io.epona.broker.destination.Backlogs;
 import io.epona.broker.destination.Policies;
 import io.epona.broker.index.IndexedLog;
+import io.epona.broker.integrity.Quarantine;
+import io.epona.broker.integrity.Scrubber;
 import io.epona.broker.past.Latecomers;
 import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.MessageQueue;
@@ -102,6 +104,7 @@ public final class BrokerCore {
     private final Reclaim reclaim;
     private final Checkpoints checkpoints;
     private final BrokerAudit audit;
+    private final Quarantine quarantine;
     private final DueMessages dueMessages;
     private final Overflow overflow;
     private final BacklogIndexer backlogIndexer;
@@ -131,7 +134,7 @@ public final class BrokerCore {
         // Nobody can consume these, but reclaim must rather stop than drop them.
         recovery.nameless().forEach(state.stores().references()::retainAll);
         this.log = new IndexedLog(journal, policies::indexedProperties, loop);
-        MessageReader reader = new MessageReader(journal, state.stores().memory());
+        MessageReader reader = new MessageReader(journal, state.stores());
         Throttle throttle = new Throttle(journal, state.stores().memory(), settings, clock);
         Removal removal = new Removal(state.stores());
         Traffic traffic = new Traffic(new DeliveryHistory(journal, clock, policies));
@@ -166,6 +169,7 @@ public final class BrokerCore {
         retained.keepFor(log.pins()::oldest, state);
         this.reclaim = new Reclaim(journal, state, recorded, retained);
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
+        this.quarantine = new Quarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerAudit(state, journal, recovery.nameless());
         backlogs.begin(state.destinations(), backlogIndexer);
     }
@@ -267,6 +271,13 @@ public final class BrokerCore {
         log.open(journalDirectory);
     }
 
+    /** Checks the log in the background from now on, unless the rate is 0 or there is no disk. Any thread. */
+    public void scrubAt(long bytesPerSecond) {
+        if (bytesPerSecond > 0 && service.settings().isDurable()) {
+            new Scrubber(journal, service.state().stores().damage(), loop, clock, bytesPerSecond).begin();
+        }
+    }
+
     /** From now on serves these users, with the rights that they have. */
     public void changeUsers(Users users) {
         service.access().change(users);
@@ -300,6 +311,7 @@ public final class BrokerCore {
         formerHolders.await();
         activateFormat();
         loop.requestCycle();
+        quarantine.begin();
         latecomers.resume();
         timetable.begin();
         inquiries().begin();

@@ -82,7 +82,7 @@ public final class DeadLetters {
         MOVED,
         /** There is no queue for it: it is for the caller to remove it. */
         TO_BE_DROPPED,
-        /** There is no room for it now: it stays where it is. */
+        /** There is no room for it now, or it is damaged and will be quarantined: it stays where it is. */
         TO_BE_KEPT
     }
 
@@ -128,7 +128,11 @@ public final class DeadLetters {
             return Outcome.TO_BE_KEPT;
         }
         try {
-            move(queue, chunk, index, destinations.deadLetterQueue(target), properties(cause, nowMs));
+            MessageQueue to = destinations.deadLetterQueue(target);
+            if (!reader.read(chunk, index)) {
+                return Outcome.TO_BE_KEPT;
+            }
+            move(queue, chunk, index, to, properties(cause, nowMs));
             return Outcome.MOVED;
         } catch (RefusedException e) {
             LOGGER.warn("message cannot be given up: queue={} to={} reason={}", queue.name(), target, e.getMessage());
@@ -143,10 +147,10 @@ public final class DeadLetters {
         return properties;
     }
 
+    /** Moves the message that the reader points at. */
     private void move(
             MessageQueue queue, EntryChunk chunk, int index, MessageQueue target, Map<String, Object> properties) {
-        reader.read(chunk.position(index));
-        StoredMessage message = new StoredMessage(reader.buffer(), reader.offset(), reader.length());
+        StoredMessage message = reader.current();
         describe(queue, chunk, index, message, properties);
         StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
         publisher.store(List.of(target), copy, null, !Removal.isRecorded(queue, chunk, index));

@@ -57,7 +57,7 @@ public final class Deliveries {
     private final LongArrayQueue expected = new LongArrayQueue();
     private final MessageReader message;
     private final MessageRewriter rewriter = new MessageRewriter();
-    private final Turn turn = new Turn();
+    private final Turn turn;
     private final Prefetch prefetch = new Prefetch();
     /** Who wants to know when a queue has handed out all that it can at this time. */
     private final Map<MessageQueue, List<Runnable>> lookers = new HashMap<>();
@@ -79,6 +79,7 @@ public final class Deliveries {
         this.returns = ends.returns();
         this.traffic = ends.traffic();
         this.message = message;
+        this.turn = new Turn(message::read);
         this.stages = new StageTimes(journal);
     }
 
@@ -247,7 +248,12 @@ public final class Deliveries {
         return chunk.isExpired(index, clock.time());
     }
 
-    /** Where a message is now; valid until the next one is looked at. */
+    /** What reads the messages of queues. */
+    public MessageReader reader() {
+        return message;
+    }
+
+    /** As {@link MessageReader#stored}; valid until the next one is looked at. */
     public StoredMessage stored(EntryChunk chunk, int index) {
         return message.stored(chunk, index);
     }
@@ -260,7 +266,7 @@ public final class Deliveries {
         } else {
             stages.onHandedOut(dispatchMs, chunk.number(index));
         }
-        message.read(chunk.position(index));
+        message.readAgain(chunk, index);
         return message;
     }
 
@@ -270,15 +276,15 @@ public final class Deliveries {
         if (chunk.deliveryCount(index) > 0) {
             traffic.onRedelivered(MessageQueue.of(chunk));
         }
-        message.read(chunk.position(index));
-        message.show(rewriter.thereAgain(new StoredMessage(message.buffer(), message.offset(), message.length()), 0));
+        message.readAgain(chunk, index);
+        message.show(rewriter.thereAgain(message.current(), 0));
         return message;
     }
 
     /**
      * Finds the bytes of a message that is shown without being handed out, as {@link #handOut} does.
      *
-     * @return null if it is not selected, has expired, or its delivery time has not come; one that came back and waits for its
+     * @return null if it is not selected, is damaged, has expired, or its delivery time has not come; one that came back and waits for its
      *     next delivery is shown
      */
     public MessageReader show(EntryChunk chunk, int index, Selector selector) {
@@ -287,7 +293,9 @@ public final class Deliveries {
         if (isEarly || chunk.isExpired(index, nowMs)) {
             return null;
         }
-        message.read(chunk.position(index));
+        if (!message.read(chunk, index)) {
+            return null;
+        }
         return selector == null || selector.matches(message.buffer(), message.offset(), message.length())
                 ? message
                 : null;

@@ -213,7 +213,7 @@ public final class Publisher {
             position = effects.messageAdded(
                     number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
         } else {
-            long slot = memory.store(message.buffer(), message.offset(), message.length());
+            long slot = memory.store(message);
             memory.retain(slot, queues.size() - 1);
             position = ~slot;
         }

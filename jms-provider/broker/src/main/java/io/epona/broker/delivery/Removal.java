@@ -40,14 +40,17 @@ public final class Removal {
     /**
      * Turns an entry into a non-persistent one, so that a restart does not bring it back, and adds its number to {@code numbers}.
      *
-     * @return false if it would not come back anyway, or memory is full
+     * @return false if it would not come back anyway, memory is full, or the message is damaged
      */
     boolean moveToMemory(
             MessageQueue queue, EntryChunk chunk, int index, StoredMessage message, LongArrayList numbers) {
-        if (!isRecorded(queue, chunk, index) || EntryTraits.isSpilled(chunk.traits(index)) || memory.isFull()) {
+        if (!isRecorded(queue, chunk, index)
+                || EntryTraits.isSpilled(chunk.traits(index))
+                || memory.isFull()
+                || !message.isIntact()) {
             return false;
         }
-        long slot = memory.store(message.buffer(), message.offset(), message.length());
+        long slot = memory.store(message);
         references.release(chunk, index);
         chunk.relocate(index, ~slot, 1);
         numbers.addLong(chunk.number(index));

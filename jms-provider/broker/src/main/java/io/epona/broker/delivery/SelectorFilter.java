@@ -13,8 +13,7 @@ record SelectorFilter(Selector selector, Sieve sieve, MessageReader message) imp
 
     @Override
     public boolean matches(EntryChunk chunk, int index) {
-        message.read(chunk.position(index));
-        return selector.matches(message.buffer(), message.offset(), message.length());
+        return message.read(chunk, index) && selector.matches(message.buffer(), message.offset(), message.length());
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ public final class IndexedLog implements Closeable {
     private Disk disk;
 
     private IndexThread thread;
+    private LongConsumer onDamage = position -> {};
     private final TreeMap<Long, Made> indexed = new TreeMap<>();
     /** The bases of segments that have ended, and whose index is missing or was made for other properties. */
     private final TreeSet<Long> missing = new TreeSet<>();
@@ -85,6 +87,11 @@ public final class IndexedLog implements Closeable {
         return journal;
     }
 
+    /** From now on tells a listener where walks have met damage. */
+    public void onDamage(LongConsumer listener) {
+        onDamage = listener;
+    }
+
     /** Keeps indexes from now on. Called before the loop runs. */
     public void open(Path directory) {
         disk = new DirectoryDisk(directory);
@@ -102,7 +109,7 @@ public final class IndexedLog implements Closeable {
     }
 
     LogWalk walk(long position, long limit, Sought sought) {
-        return new LogWalk(journal, this::find, position, limit, sought);
+        return new LogWalk(journal, this::find, onDamage, position, limit, sought);
     }
 
     /** Tells which messages a selector may select, without reading them. */

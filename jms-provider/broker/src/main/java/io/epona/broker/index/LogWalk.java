@@ -1,6 +1,7 @@
 package io.epona.broker.index;
 
 import io.epona.broker.index.SegmentIndex.Places;
+import io.epona.broker.store.MessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
@@ -8,6 +9,7 @@ import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
 import java.util.Arrays;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 
 /**
  * Walks the records of a part of the log in order: in segments with an index those that may be sought, in others all. Event loop
@@ -22,6 +24,8 @@ public final class LogWalk {
 
     private final Journal journal;
     private final BiFunction<JournalSegment, Sought, Places> index;
+    private final LongConsumer onDamage;
+    private final MessageRecord message = new MessageRecord();
     private final Sought sought;
     private final long limit;
     private long position;
@@ -37,11 +41,13 @@ public final class LogWalk {
     LogWalk(
             Journal journal,
             BiFunction<JournalSegment, Sought, Places> index,
+            LongConsumer onDamage,
             long position,
             long limit,
             Sought sought) {
         this.journal = journal;
         this.index = index;
+        this.onDamage = onDamage;
         this.position = position;
         this.limit = limit;
         this.sought = sought;
@@ -63,11 +69,28 @@ public final class LogWalk {
             } else if (position >= knownEnd) {
                 enter(budget);
             }
-            if (cursor == null ? lookUp(view, budget) : read(view, budget)) {
+            if (nextIntact(view, budget)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean nextIntact(RecordView view, ReadBudget budget) {
+        boolean isFound;
+        try {
+            isFound = cursor == null ? lookUp(view, budget) : read(view, budget);
+        } catch (JournalFailedException e) {
+            if (e.isDamage()) {
+                onDamage.accept(cursor == null ? places.positions()[next] : cursor.position());
+            }
+            throw e;
+        }
+        if (isFound && message.wrap(view) && !message.stored().isIntact()) {
+            onDamage.accept(view.position());
+            throw JournalFailedException.damage("checksum of a message does not match: position=" + view.position());
+        }
+        return isFound;
     }
 
     private void enter(ReadBudget budget) {

@@ -337,6 +337,9 @@ final class ConsumerLine {
 
     private boolean handOut(Turn turn, QueueConsumer consumer, EntryChunk chunk, int index) {
         turn.use();
+        if (turn.delayIfDamaged(chunk, index)) {
+            return true;
+        }
         if (groups != null) {
             groups.give(consumer, chunk, index);
         }

@@ -5,7 +5,11 @@ package io.epona.broker.queue;
  * queues, one after the other.
  */
 public final class Turn {
+    /** How long a damaged message waits; the quarantine takes it long before, unless the disk is full. */
+    private static final long DAMAGED_DELAY_MS = 1_000;
+
     private final ScanBudget budget = new ScanBudget();
+    private final EntryFilter isIntact;
     private long durablePosition;
     private long firstWithheld;
     private long nowMs;
@@ -15,8 +19,15 @@ public final class Turn {
     private boolean isUnfinished;
     private boolean isExhausted;
 
-    /** For any number of turns. */
-    public Turn() {}
+    /** For any number of turns that do not read messages. */
+    public Turn() {
+        this((chunk, index) -> true);
+    }
+
+    /** @param isIntact is asked right before a message is delivered, and has a damaged one quarantined */
+    public Turn(EntryFilter isIntact) {
+        this.isIntact = isIntact;
+    }
 
     /**
      * Begins a turn.
@@ -80,6 +91,15 @@ public final class Turn {
         }
         onExpired.onEntry(chunk, index);
         use();
+        return true;
+    }
+
+    /** Takes a message out of the way if it is damaged; whether it is. */
+    boolean delayIfDamaged(EntryChunk chunk, int index) {
+        if (isIntact.matches(chunk, index)) {
+            return false;
+        }
+        MessageQueue.of(chunk).delay(chunk, index, nowMs + DAMAGED_DELAY_MS);
         return true;
     }
 

@@ -11,6 +11,7 @@ import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
 import io.epona.broker.transaction.Branch;
 import io.epona.broker.transaction.BranchStore;
@@ -115,7 +116,7 @@ public final class BranchRecovery {
         Work work = work(effect.branch(), position);
         int length = effect.messageLength();
         int start = effect.limit() + BranchSentDecoder.messageHeaderLength();
-        work.sent.addSent(memory.store(buffer, start, length), UNKNOWN_SEND);
+        work.sent.addSent(memory.store(new StoredMessage(buffer, start, length, effect.checksum())), UNKNOWN_SEND);
     }
 
     private void addPending(DirectBuffer buffer, int offset, long position) {

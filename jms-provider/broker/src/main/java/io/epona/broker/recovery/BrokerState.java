@@ -10,6 +10,7 @@ import io.epona.broker.history.History;
 import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.schedule.Schedules;
+import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.LogReferences;
 import io.epona.broker.store.MessageMemory;
@@ -55,7 +56,7 @@ public record BrokerState(
         History history = new History(effects, publisher::lastNumber, settings.isDurable());
         LargeTransactions large = new LargeTransactions(effects, references, history);
         return new BrokerState(
-                new Stores(effects, references, memory),
+                new Stores(effects, references, memory, new DamageReports()),
                 new Producers(),
                 destinations,
                 publisher,

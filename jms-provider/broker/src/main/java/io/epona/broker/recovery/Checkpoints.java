@@ -55,6 +55,7 @@ public final class Checkpoints {
     private int priority;
     private long number;
     private boolean isCommitted;
+    private boolean isRequested;
 
     public Checkpoints(Journal journal, BrokerState state, List<Recorded> recorded, Recovery recovery) {
         this.journal = journal;
@@ -92,15 +93,21 @@ public final class Checkpoints {
         return !isCommitted;
     }
 
+    /** Has a checkpoint written soon, so that a start does not read the log up to here, which is damaged. */
+    public void request() {
+        isRequested = true;
+    }
+
     private boolean isDue() {
         long longInterval = (long) LONG_INTERVAL_SEGMENTS * journal.segmentLength();
         long interval = Math.max(
                 Math.max((long) INTERVAL_SEGMENTS * journal.segmentLength(), INTERVAL_FACTOR * lastLength),
                 Math.min(longInterval, LONG_INTERVAL_FACTOR * lastLength));
-        return journal.appendPosition() - lastPosition >= interval;
+        return isRequested || journal.appendPosition() - lastPosition >= interval;
     }
 
     private void begin() {
+        isRequested = false;
         position = journal.appendPosition();
         writer = journal.beginCheckpoint();
         sink = new CheckpointSink(writer);
@@ -176,7 +183,7 @@ public final class Checkpoints {
         if (writer != null && isCommitted && writer.isDone()) {
             end();
         }
-        if (writer == null && journal.appendPosition() - lastPosition >= WORTHWHILE_LENGTH) {
+        if (writer == null && (isRequested || journal.appendPosition() - lastPosition >= WORTHWHILE_LENGTH)) {
             begin();
         }
         while (writer != null && !isCommitted && writer.failure() == null) {

@@ -3,6 +3,8 @@ package io.epona.broker.recovery;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.CheckedCursor;
+import io.epona.broker.store.CheckedCursor.Found;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.LogReferences;
@@ -11,9 +13,7 @@ import io.epona.broker.store.MessageRecord;
 import io.epona.broker.store.Recorded;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.journal.Journal;
-import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
-import io.epona.journal.RecordView;
 import io.epona.journal.timing.FlightRecording;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,14 +62,17 @@ public final class Reclaim implements EntryVisitor {
     /** How long to leave the disk alone that had no room. */
     private static final long ROOM_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Journal journal;
     private final BrokerState state;
     private final List<Recorded> recorded;
     private final RetainedLog retained;
     private final EffectWriter effects;
     private final LogReferences references;
-    private final RecordView record = new RecordView();
-    private final MessageRecord stored = new MessageRecord();
+    /** Where the segment is damaged. */
+    private final LongArrayList damaged = new LongArrayList();
+
     private final List<EntryChunk> foundChunks = new ArrayList<>();
     private final IntArrayList foundIndexes = new IntArrayList();
     private final IntArrayList targets = new IntArrayList();
@@ -78,13 +81,17 @@ public final class Reclaim implements EntryVisitor {
 
     private final RewrittenState rewritten = new RewrittenState();
 
-    private JournalCursor cursor;
+    private CheckedCursor cursor;
     private ReclaimEvent event;
     private MessageQueue visited;
     private long segmentEnd;
     private long seenAppended;
     private long seenLive;
     private boolean isSuspended;
+    /** Whether all that is left in the segment is damaged messages. */
+    private boolean isAwaitingQuarantine;
+
+    private long reportedNs;
     /** Since when the disk has had no room for what has to be copied next, which is longer than a segment; 0: it has. */
     private long outOfRoomNs;
 
@@ -135,7 +142,7 @@ public final class Reclaim implements EntryVisitor {
             isSuspended = true;
             LOGGER.error("reclaim suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
         }
-        return !isSuspended && outOfRoomNs == 0 && (cursor != null || isNeeded());
+        return !isSuspended && !isAwaitingQuarantine && outOfRoomNs == 0 && (cursor != null || isNeeded());
     }
 
     private boolean isOutOfRoom() {
@@ -193,32 +200,50 @@ public final class Reclaim implements EntryVisitor {
         event = FlightRecording.isOn() ? ReclaimEvent.begun() : null;
         segmentEnd = journal.oldestEndPosition();
         long start = journal.isOldestRetained() ? journal.oldestPosition() : segmentEnd;
-        cursor = journal.cursor(start, segmentEnd);
+        cursor = new CheckedCursor(journal.cursor(start, segmentEnd));
+        damaged.clear();
         return true;
     }
 
     /** @return whether nothing in the segment is needed any more */
     private boolean walk(long appendLimit) {
         long walkLimit = cursor.position() + WALK_LENGTH;
+        isAwaitingQuarantine = false;
         while (journal.isOldestRetained()) {
             if (cursor.position() >= walkLimit || journal.appendPosition() >= appendLimit) {
                 return false;
             }
-            if (!cursor.next(record)) {
-                throw new JournalFailedException("segment is needed for what was not found in it: end=" + segmentEnd);
-            }
-            // Whatever else is still true is said again when the segment is dropped.
-            if (stored.wrap(record) && !relocate()) {
-                cursor = journal.cursor(record.position(), segmentEnd);
+            Found found = cursor.next();
+            if (found == Found.END) {
+                awaitQuarantine();
+                return false;
+            } else if (found.isDamage()) {
+                damaged.addLong(cursor.start());
+                state.stores().damage().report(cursor.start());
+            } else if (found == Found.MESSAGE && !relocate(cursor.message())) {
+                cursor = new CheckedCursor(journal.cursor(cursor.start(), segmentEnd));
                 return false;
             }
+            // Whatever else is still true is said again when the segment is dropped.
         }
         return true;
     }
 
+    /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported again and again. */
+    private void awaitQuarantine() {
+        if (damaged.isEmpty()) {
+            throw new JournalFailedException("segment is needed for what was not found in it: end=" + segmentEnd);
+        }
+        isAwaitingQuarantine = true;
+        if (reportedNs == 0 || System.nanoTime() - reportedNs >= REPORT_PAUSE_NS) {
+            reportedNs = System.nanoTime();
+            damaged.forEachOrderedLong(state.stores().damage()::report);
+        }
+    }
+
     /** @return false if there is no room to do so now */
-    private boolean relocate() {
-        StoredMessage message = new StoredMessage(stored.buffer(), stored.offset(), stored.length());
+    private boolean relocate(MessageRecord stored) {
+        StoredMessage message = stored.stored();
         foundChunks.clear();
         foundIndexes.clear();
         targets.clear();
@@ -231,7 +256,7 @@ public final class Reclaim implements EntryVisitor {
             if (open != null) {
                 boolean hasRoom = hasRoomFor(stored.length());
                 if (hasRoom) {
-                    state.large().relocate(open, stored, priority, record.position());
+                    state.large().relocate(open, stored, priority, cursor.start());
                 }
                 return hasRoom;
             }
@@ -266,7 +291,7 @@ public final class Reclaim implements EntryVisitor {
 
     @Override
     public void onEntry(EntryChunk chunk, int index) {
-        if (chunk.position(index) == record.position()) {
+        if (chunk.position(index) == cursor.start()) {
             foundChunks.add(chunk);
             foundIndexes.addInt(index);
             if (visited.isDurable()) {

@@ -318,6 +318,16 @@ final class ReplicatedJournal implements Journal {
     }
 
     @Override
+    public byte[] readUnchecked(long position, int length) {
+        return files.readUnchecked(position, length);
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return true;
+    }
+
+    @Override
     public int maxRecordLength() {
         return files.maxRecordLength();
     }

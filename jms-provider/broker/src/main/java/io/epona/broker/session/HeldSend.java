@@ -11,15 +11,14 @@ record HeldSend(HeldWork.Doer doer, MessageMemory memory, long sequence, boolean
         implements HeldWork.Step {
     static HeldSend of(
             HeldWork.Doer doer, MessageMemory memory, long sequence, boolean isTransacted, StoredMessage message) {
-        long slot = memory.store(message.buffer(), message.offset(), message.length());
+        long slot = memory.store(message);
         return new HeldSend(doer, memory, sequence, isTransacted, slot);
     }
 
     @Override
     public Intake attempt() {
-        NioBuffer content = new NioBuffer();
-        content.wrap(memory.content(slot));
-        Intake obstacle = doer.handle(sequence, isTransacted, new StoredMessage(content, 0, memory.length(slot)));
+
+        Intake obstacle = doer.handle(sequence, isTransacted, memory.message(slot, new NioBuffer()));
         if (obstacle == null) {
             drop();
         }

@@ -13,6 +13,9 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     /** Destinations are created on first use, and have the default policy. */
     public static final DestinationSettings DEFAULT = new DestinationSettings(true, List.of());
 
+    /** The queue to which the broker moves damaged messages. No rule applies to it. */
+    public static final String QUARANTINE_QUEUE = "epona.quarantine";
+
     /**
      * A policy for the destinations of certain names, how much they keep, how long the log keeps what they had, and how that is
      * found.
@@ -130,6 +133,10 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     }
 
     private Rule rule(String destination) {
+        if (destination.equals(QUARANTINE_QUEUE)) {
+            // A pattern with limits would evict what must not be deleted unasked.
+            return null;
+        }
         for (Rule rule : rules) {
             if (rule.pattern().matches(destination)) {
                 return rule;

@@ -48,6 +48,7 @@ public final class BranchEffects {
         MutableDirectBuffer buffer = effects.claim(BranchSentEncoder.TEMPLATE_ID, length);
         sent.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .branch(branch)
+                .checksum(message.checksumToKeep())
                 .putMessage(message.buffer(), message.offset(), message.length());
         effects.commit(false);
     }

@@ -459,6 +459,13 @@ public final class EffectWriter {
             this(buffer, offset, length, MessageChecksum.NONE);
         }
 
+        /** A copy of its bytes. */
+        public byte[] bytes() {
+            byte[] bytes = new byte[length];
+            buffer.getBytes(offset, bytes);
+            return bytes;
+        }
+
         /** Whether its bytes match its checksum, if it has one. */
         public boolean isIntact() {
             return MessageChecksum.matches(checksum, buffer, offset, length);

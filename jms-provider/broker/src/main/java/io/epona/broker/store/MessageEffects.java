@@ -36,7 +36,8 @@ final class MessageEffects {
                 .number(number)
                 .producerId(origin.producerId())
                 .sequence(origin.sequence())
-                .spilled((short) (isSpilled ? 1 : 0));
+                .spilled((short) (isSpilled ? 1 : 0))
+                .checksum(message.checksumToKeep());
         MessageAddedEncoder.TargetsEncoder group = messageAdded.targetsCount(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             group.next().queue(targets.getInt(i));
@@ -62,7 +63,8 @@ final class MessageEffects {
         messageRelocated
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .number(number)
-                .spilled((short) (isSpilled ? 1 : 0));
+                .spilled((short) (isSpilled ? 1 : 0))
+                .checksum(message.checksumToKeep());
         MessageRelocatedEncoder.TargetsEncoder group = messageRelocated.targetsCount(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             group.next()

@@ -1,11 +1,12 @@
 package io.epona.broker.store;
 
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.buffer.NioBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
@@ -27,6 +28,7 @@ public final class MessageMemory {
     private final long limit;
     private byte[][] contents = new byte[256][];
     private int[] lengths = new int[256];
+    private int[] checksums = new int[256];
     private int[] references = new int[256];
     private int[] generations = new int[256];
     private int[] freeSlots = new int[256];
@@ -67,10 +69,12 @@ public final class MessageMemory {
     }
 
     /** Copies a message into a slot, with one reference, and returns its handle. */
-    public long store(DirectBuffer buffer, int offset, int length) {
+    public long store(StoredMessage message) {
+        int length = message.length();
         int slot = takeSlot();
         byte[] content = allocate(length);
-        buffer.getBytes(offset, content, 0, length);
+        message.buffer().getBytes(message.offset(), content, 0, length);
+        checksums[slot] = message.checksumToKeep();
         contents[slot] = content;
         lengths[slot] = length;
         references[slot] = 1;
@@ -99,9 +103,11 @@ public final class MessageMemory {
         }
     }
 
-    /** The array that starts with the message; it may be longer. */
-    public byte[] content(long handle) {
-        return contents[slot(handle)];
+    /** The message with its checksum, seen through a view that this wraps around it. */
+    public StoredMessage message(long handle, NioBuffer view) {
+        int slot = slot(handle);
+        view.wrap(contents[slot]);
+        return new StoredMessage(view, 0, lengths[slot], checksums[slot]);
     }
 
     /** Length of the message. */
@@ -152,6 +158,7 @@ public final class MessageMemory {
         if (slotCount == contents.length) {
             contents = Arrays.copyOf(contents, slotCount * 2);
             lengths = Arrays.copyOf(lengths, slotCount * 2);
+            checksums = Arrays.copyOf(checksums, slotCount * 2);
             references = Arrays.copyOf(references, slotCount * 2);
             generations = Arrays.copyOf(generations, slotCount * 2);
         }

@@ -4,6 +4,7 @@ import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
+import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.journal.RecordView;
 import org.agrona.DirectBuffer;
 
@@ -20,6 +21,7 @@ public final class MessageRecord {
     private boolean isSpilled;
     private int offset;
     private int length;
+    private int checksum;
 
     /**
      * Looks at a record; what this says of it holds as long as the view.
@@ -48,6 +50,7 @@ public final class MessageRecord {
         added.wrapAndApplyHeader(buffer, start, header);
         number = added.number();
         isSpilled = added.spilled() != 0;
+        checksum = added.checksum();
         added.targets().forEach(target -> {});
         length = added.messageLength();
         offset = added.limit() + MessageAddedDecoder.messageHeaderLength();
@@ -57,6 +60,7 @@ public final class MessageRecord {
         relocated.wrapAndApplyHeader(buffer, start, header);
         number = relocated.number();
         isSpilled = relocated.spilled() != 0;
+        checksum = relocated.checksum();
         relocated.targets().forEach(target -> {});
         length = relocated.messageLength();
         offset = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
@@ -68,6 +72,7 @@ public final class MessageRecord {
         destination = (int) pending.destination();
         number = pending.place();
         isSpilled = pending.spilled() != 0;
+        checksum = pending.checksum();
         length = pending.messageLength();
         offset = pending.limit() + PendingAddedDecoder.messageHeaderLength();
     }
@@ -90,6 +95,11 @@ public final class MessageRecord {
     /** Whether a restart skips it. */
     public boolean isSpilled() {
         return isSpilled;
+    }
+
+    /** The message with its checksum. */
+    public StoredMessage stored() {
+        return new StoredMessage(buffer, offset, length, checksum);
     }
 
     /** Where the encoded message is, from {@link #offset()}. */

@@ -11,7 +11,7 @@ import io.epona.protocol.wire.ValuesEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Encodes text messages of the broker's own. Holds one at a time. Not thread-safe. */
+/** Encodes messages of the broker's own. Holds one at a time. Not thread-safe. */
 public final class OwnMessage {
     private static final short PRIORITY = 4;
     private static final byte[] NOTHING = {};
@@ -29,9 +29,14 @@ public final class OwnMessage {
 
     /** A persistent message; valid until the next one is made. */
     public StoredMessage encode(Fields fields, long nowMs) {
+        return encode(fields, BodyKind.TEXT, bytes(fields.body()), nowMs);
+    }
+
+    /** As {@link #encode(Fields, long)}, with a body of another kind in place of the fields' text. */
+    public StoredMessage encode(Fields fields, BodyKind kind, byte[] body, long nowMs) {
         byte[] destination = bytes(fields.destination());
         byte[] id = bytes(fields.id());
-        byte[] body = bytes(fields.body());
+
         int propertiesLength = encodeProperties(fields.properties());
         byte[] encodedProperties = new byte[propertiesLength];
         properties.getBytes(0, encodedProperties);
@@ -45,7 +50,7 @@ public final class OwnMessage {
                 .hasBody(true)
                 .grouped(fields.properties().containsKey("JMSXGroupID"));
         encoder.priority(PRIORITY)
-                .bodyKind(BodyKind.TEXT)
+                .bodyKind(kind)
                 .destinationKind(fields.isForQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC)
                 .replyToKind(DestinationKind.NONE)
                 .timestampMs(nowMs)

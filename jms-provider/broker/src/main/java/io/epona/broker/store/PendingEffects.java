@@ -49,6 +49,7 @@ public final class PendingEffects {
                 .place(fields.place())
                 .destination(fields.destination())
                 .spilled((short) (fields.isSpilled() ? 1 : 0))
+                .checksum(message.checksumToKeep())
                 .putMessage(message.buffer(), message.offset(), message.length());
         return effects.commit(true);
     }

@@ -177,8 +177,8 @@ public final class BranchWork {
     void forEachSent(SentVisitor visitor) {
         for (int i = 0; i < slots.size(); i++) {
             long slot = slots.getLong(i);
-            content.wrap(memory.content(slot));
-            visitor.onSent(new StoredMessage(content, 0, memory.length(slot)), sends.get(i));
+
+            visitor.onSent(memory.message(slot, content), sends.get(i));
         }
     }
 

@@ -84,7 +84,11 @@ final class LargeCommit {
         Target target = part.target();
         try {
             if (target == null || target.isGone()) {
-                target = space.publisher().route(first(part), null, Requester.BROKER);
+                StoredMessage first = firstIntact(part);
+                if (first == null) {
+                    return new Route(null, List.of());
+                }
+                target = space.publisher().route(first, null, Requester.BROKER);
             }
             // Without their filters: these are asked for each message.
             return new Route(target, List.copyOf(target.queues()));
@@ -95,12 +99,16 @@ final class LargeCommit {
         }
     }
 
-    private StoredMessage first(Part part) {
-        PendingWalk walk = new PendingWalk(List.of(part));
-        if (!walk.next()) {
-            throw new IllegalStateException("part of a transaction is empty: transaction=" + transaction.number());
+    /** Null if all are damaged, so that none tells where they go; their bytes are quarantined then. */
+    private StoredMessage firstIntact(Part part) {
+        for (PendingWalk walk = new PendingWalk(List.of(part)); walk.next(); ) {
+            StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
+            if (message != null) {
+                return message;
+            }
         }
-        return space.reader().stored(walk.chunk(), walk.index());
+        part.messages().forEach(space.reader()::quarantinePending);
+        return null;
     }
 
     private void move(PendingWalk walk, long shift) {
@@ -110,8 +118,9 @@ final class LargeCommit {
         Route route = routes[walk.part().ordinal()];
         List<MessageQueue> queues = route.queues();
         if (route.target() != null && route.target().isSelective()) {
-            StoredMessage message = space.reader().stored(chunk, index);
-            queues = route.target().selected(message, sender, room);
+            StoredMessage message = space.reader().pending(chunk, index);
+            // No selector can judge a damaged one: every queue gets it, and has it quarantined.
+            queues = message == null ? queues : route.target().selected(message, sender, room);
             exclude(route.queues(), queues, number);
         }
         space.stores().references().release(chunk, index);

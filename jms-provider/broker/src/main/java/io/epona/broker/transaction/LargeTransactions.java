@@ -233,7 +233,7 @@ public final class LargeTransactions implements Recorded {
      * @param position of the record
      */
     public void relocate(LargeTransaction transaction, MessageRecord record, int priority, long position) {
-        StoredMessage message = new StoredMessage(record.buffer(), record.offset(), record.length());
+        StoredMessage message = record.stored();
         EntryVisitor relocation = (chunk, index) -> {
             if (chunk.position(index) == position) {
                 PendingFields fields = new PendingFields(

@@ -63,7 +63,7 @@ public final class Transaction {
         } else if (large != null) {
             space.large().store(large, target, message);
         } else {
-            slots.addLong(memory.store(message.buffer(), message.offset(), message.length()));
+            slots.addLong(memory.store(message));
             targets.add(target);
         }
     }
@@ -110,8 +110,8 @@ public final class Transaction {
 
     private StoredMessage stored(int i) {
         long slot = slots.getLong(i);
-        content.wrap(memory.content(slot));
-        return new StoredMessage(content, 0, memory.length(slot));
+
+        return memory.message(slot, content);
     }
 
     /** A send that could not be routed dooms the transaction. */

@@ -6,6 +6,7 @@ import io.epona.broker.destination.Requester;
 import io.epona.broker.destination.Target;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
+import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;
 import java.util.ArrayDeque;
@@ -30,21 +31,33 @@ final class UndecidedWork {
     boolean deadLetter(Branch branch) {
         // A queue that is made now is a group of its own.
         Queue<Target> targets = new ArrayDeque<>();
-        forEach(branch, message -> targets.add(targetOf(message)));
+        forEach(branch, message -> targets.add(targetOf(message)), false);
         if (targets.contains(Target.NOWHERE)) {
             return false;
         }
-        forEach(branch, message -> send(message, targets.remove()));
+        forEach(branch, message -> send(message, targets.remove()), true);
         branch.work().clear();
         return true;
     }
 
-    private void forEach(Branch branch, Consumer<StoredMessage> visitor) {
-        branch.work().forEachSent((message, send) -> visitor.accept(message));
+    /** @param isLast whether damaged messages, which the visitor never sees, are quarantined in this pass */
+    private void forEach(Branch branch, Consumer<StoredMessage> visitor, boolean isLast) {
+        branch.work().forEachSent((message, send) -> {
+            if (message.isIntact()) {
+                visitor.accept(message);
+            } else if (isLast) {
+                space.stores().damage().report(new DamageReports.Orphan(-1, message.bytes()));
+            }
+        });
         for (BranchWork.Large large : branch.work().larges()) {
             PendingWalk walk = new PendingWalk(large.transaction().parts());
             while (walk.next()) {
-                visitor.accept(space.reader().stored(walk.chunk(), walk.index()));
+                StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
+                if (message != null) {
+                    visitor.accept(message);
+                } else if (isLast) {
+                    space.reader().quarantinePending(walk.chunk(), walk.index());
+                }
             }
         }
     }

@@ -16,6 +16,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
 import io.epona.journal.SegmentJournal;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageEncoder;
@@ -116,7 +117,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
                     .wrapAndApplyHeader(buffer, journal.claimOffset(), new MessageHeaderEncoder())
                     .number(number);
             added.targetsCount(0);
-            added.putMessage(message, 0, message.length);
+            added.checksum(MessageChecksum.of(message, 0, message.length)).putMessage(message, 0, message.length);
             journal.commit(true);
         }
         journal.flush(level);

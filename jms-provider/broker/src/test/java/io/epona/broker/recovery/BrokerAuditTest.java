@@ -12,6 +12,7 @@ import io.epona.broker.queue.EntryTraits;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
 import io.epona.broker.store.StateAudit;
 import io.epona.broker.users.Users;
@@ -58,7 +59,7 @@ class BrokerAuditTest {
         position = append(LENGTH);
         journal.retain(position, SHARE);
         queue.add(1, position, LENGTH, 0, 0, 0, TRAITS);
-        slot = memory.store(body, 0, LENGTH);
+        slot = memory.store(new StoredMessage(body, 0, LENGTH));
         queue.add(2, ~slot, LENGTH, 0, 0, 0, TRAITS);
         chunk = queue.chunkAfter(0, 0);
         assertEquals(List.of(), audit(none -> {}));
@@ -109,14 +110,14 @@ class BrokerAuditTest {
 
     @Test
     void shouldFindALeakedSlot() {
-        memory.store(body, 0, LENGTH);
+        memory.store(new StoredMessage(body, 0, LENGTH));
         assertFinds("memory slot references differ: slot=1 live=1 recomputed=0");
     }
 
     @Test
     void shouldFindAnEntryWhoseSlotWasReused() {
         memory.release(slot);
-        long next = memory.store(body, 0, LENGTH);
+        long next = memory.store(new StoredMessage(body, 0, LENGTH));
         assertFinds("stale reference to a released memory slot", audit -> audit.addSlot(next));
     }
 
@@ -158,10 +159,10 @@ class BrokerAuditTest {
     @Test
     void shouldRejectAStaleSlotHandle() {
         memory.release(slot);
-        long next = memory.store(body, 0, 1);
+        long next = memory.store(new StoredMessage(body, 0, 1));
 
         assertEquals((int) slot, (int) next, "the slot is reused");
-        assertThrows(IllegalStateException.class, () -> memory.content(slot));
+        assertThrows(IllegalStateException.class, () -> memory.message(slot, new NioBuffer()));
         assertThrows(IllegalStateException.class, () -> memory.retain(slot, 1));
         assertThrows(IllegalStateException.class, () -> memory.release(slot));
         assertEquals(1, memory.length(next));

@@ -141,7 +141,7 @@ class TimetableTest {
 
     /** When the messages in the queue were due: their ids say so. */
     private List<String> sent() {
-        MessageReader reader = new MessageReader(journal, state.stores().memory());
+        MessageReader reader = new MessageReader(journal, state.stores());
         List<String> times = new ArrayList<>();
         state.destinations().findQueue("jobs").forEach((chunk, index) -> {
             StoredMessage message = reader.stored(chunk, index);

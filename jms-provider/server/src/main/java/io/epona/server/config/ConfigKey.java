@@ -145,6 +145,12 @@ public enum ConfigKey {
             "2",
             ValueRule.number(0, 64, ""),
             "how many dropped files are kept to be written over, which is quicker than to make new ones"),
+    /** Scrub. */
+    SCRUB_RATE(
+            "journal.scrubRate",
+            "4194304",
+            ValueRule.number(0, 1L << 30, "bytes"),
+            "per second that the daily [scrub](integrity.md#scrub) reads at most; 0: no scrub"),
     /** Saturation. */
     SATURATION_LENGTH(
             "journal.saturationLength",

@@ -30,6 +30,7 @@ public final class ConfiguredBroker {
                 .transactionTimeout(Duration.ofMillis(configuration.number(ConfigKey.TRANSACTION_TIMEOUT_MS)))
                 .transactionOutcomeRetention(Duration.ofMillis(configuration.number(ConfigKey.OUTCOME_RETENTION_MS)))
                 .destinations(configuration.destinations())
+                .scrubRate(configuration.number(ConfigKey.SCRUB_RATE))
                 .journal(journal -> journal.segmentLength(configuration.integer(ConfigKey.SEGMENT_LENGTH))
                         .spareSegments(configuration.integer(ConfigKey.SPARE_SEGMENTS))
                         .saturationLength(configuration.integer(ConfigKey.SATURATION_LENGTH)));

@@ -3,6 +3,7 @@ package io.epona.server.monitor;
 import static io.epona.server.monitor.BrokerView.is;
 import static io.epona.server.monitor.BrokerView.number;
 
+import io.epona.broker.settings.DestinationSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,6 +53,14 @@ public record Finding(String subject, String problem, String remedy) {
     }
 
     private static void addBroker(Map<String, Object> status, List<Finding> findings) {
+        long quarantined = number(status, "quarantined");
+        if (quarantined > 0) {
+            String queue = "queue://" + DestinationSettings.QUARANTINE_QUEUE;
+            findings.add(new Finding(
+                    queue,
+                    "has damaged messages: count=" + quarantined,
+                    "check the disk, then browse and purge them: epona messages browse " + queue));
+        }
         long free = number(status, "diskFreeBytes");
         long segment = number(status, "journalSegmentBytes");
         if (is(status, "diskFull")) {

@@ -153,6 +153,21 @@ public enum Metric {
             "effects_supported_version",
             "supportedEffectsVersion",
             "the highest that this release supports; above the active one while a cluster is being upgraded"),
+    /** Quarantine. */
+    QUARANTINED(Of.BROKER, "quarantined_messages", "quarantined", "damaged messages in the quarantine queue"),
+    /** Damage on disk. */
+    DAMAGED_RECORDS(Of.BROKER, "damaged_records_total", "damagedRecords", "damaged places found in the journal"),
+    /** Damage in transit. */
+    DAMAGED_IN_TRANSIT(
+            Of.BROKER,
+            "damaged_in_transit_total",
+            "damagedInTransit",
+            "checksum failures between clients and the broker"),
+    /** Scrub progress. */
+    SCRUBBED(Of.BROKER, "scrubbed_bytes_total", "scrubbedBytes", "of the journal that the scrub has checked"),
+    /** Last scrub. */
+    LAST_SCRUB(
+            Of.BROKER, "last_scrub_time_seconds", "lastScrubMs", "when the last scrub ended, since 1970; 0: none yet"),
     /** Start. */
     STARTED(Of.BROKER, "start_time_seconds", "startedMs", "when the broker was started, since 1970");
 

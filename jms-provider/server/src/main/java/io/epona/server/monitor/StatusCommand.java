@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
             "4:it serves, and something needs attention"
         })
 public final class StatusCommand implements Callable<Integer>, Verbose {
-    private static final Set<String> TIMES = Set.of("startedMs", "nowMs");
+    private static final Set<String> TIMES = Set.of("startedMs", "nowMs", "lastScrubMs");
 
     @Spec
     private CommandSpec spec;
@@ -51,7 +51,7 @@ public final class StatusCommand implements Callable<Integer>, Verbose {
 
     /** Points in time are for people; JSON has their numbers. */
     private static Object shown(String name, Object value) {
-        return TIMES.contains(name) && value instanceof Long ms ? Instant.ofEpochMilli(ms) : value;
+        return TIMES.contains(name) && value instanceof Long ms && ms != 0 ? Instant.ofEpochMilli(ms) : value;
     }
 
     @Override

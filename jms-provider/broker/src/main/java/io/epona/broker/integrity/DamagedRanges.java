@@ -1,0 +1,61 @@
+package io.epona.broker.integrity;
+
+import io.epona.broker.store.CheckedCursor;
+import io.epona.broker.store.DamageReports;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalSegment;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The stretches of the log that are known to be damaged. Each is logged and counted once per run. Event loop only. */
+final class DamagedRanges {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DamagedRanges.class);
+
+    private final Journal journal;
+    private final DamageReports reports;
+    private final Runnable onNew;
+    private final TreeMap<Long, Range> byStart = new TreeMap<>();
+
+    /** @param isOfDisk whether the bytes changed after they were written, and not before */
+    record Range(long end, boolean isOfDisk) {}
+
+    DamagedRanges(Journal journal, DamageReports reports, Runnable onNew) {
+        this.journal = journal;
+        this.reports = reports;
+        this.onNew = onNew;
+    }
+
+    /** The known range that a position lies in, null if there is none. */
+    Range at(long position) {
+        Map.Entry<Long, Range> before = byStart.floorEntry(position);
+        return before != null && position < before.getValue().end() ? before.getValue() : null;
+    }
+
+    /** Reads the record at a position once more, and notes how far the damage reaches if there is any; whether that is news. */
+    boolean examine(long position) {
+        byStart.headMap(journal.oldestPosition()).clear();
+        if (position < journal.oldestPosition() || at(position) != null) {
+            return false;
+        }
+        CheckedCursor cursor = new CheckedCursor(journal.cursor(position, position + 1));
+        CheckedCursor.Found found = cursor.next();
+        if (!found.isDamage()) {
+            return false;
+        }
+        boolean isOfDisk = found == CheckedCursor.Found.DAMAGED_RECORD;
+        byStart.put(position, new Range(cursor.position(), isOfDisk));
+        reports.countDamagedRecord();
+        JournalSegment segment = journal.segment(position);
+        LOGGER.error(
+                "journal is damaged: checksum={} file={} offset={} length={} position={}",
+                isOfDisk ? "record" : "message",
+                segment.file(),
+                position - segment.basePosition(),
+                cursor.position() - position,
+                position);
+        onNew.run();
+        return true;
+    }
+}
