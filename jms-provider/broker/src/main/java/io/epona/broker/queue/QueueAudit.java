@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 /** Recomputes the counters of one queue from its entries and their holders, and reports those that differ. */
 public final class QueueAudit {
     private final MessageQueue queue;
+    private final boolean isServed;
     private final Consumer<String> report;
     private final Map<EntryChunk, BitSet> held = new IdentityHashMap<>(1);
     private long messages;
@@ -17,7 +18,9 @@ public final class QueueAudit {
     private long holders;
     private long consumers;
 
-    public QueueAudit(MessageQueue queue, Consumer<String> report) {
+    /** @param isServed whether its messages can be delivered, so that their delays and expirations need timers */
+    public QueueAudit(MessageQueue queue, boolean isServed, Consumer<String> report) {
+        this.isServed = isServed;
         this.queue = queue;
         this.report = report;
     }
@@ -49,7 +52,9 @@ public final class QueueAudit {
         queue.forEachChunk(this::count);
         compare("message count", queue.messageCount(), messages);
         compare("byte count", queue.byteCount(), bytes);
-        compare("delayed count", queue.delayedCount(), delayed);
+        if (isServed) {
+            compare("delayed count", queue.delayedCount(), delayed);
+        }
         compare("in-flight count", queue.lockedCount(), inFlight);
         compare("count of held messages", inFlight, holders);
         compare("consumer count", queue.consumerCount(), consumers);
@@ -67,7 +72,7 @@ public final class QueueAudit {
             bytes += chunk.length(i);
             delayed += chunk.state(i) == EntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
-            if (chunk.deadlineMs(i) != Deadlines.NEVER && chunk.heapIndex() == Deadlines.NOWHERE) {
+            if (isServed && chunk.deadlineMs(i) != Deadlines.NEVER && chunk.heapIndex() == Deadlines.NOWHERE) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }
         }

@@ -44,7 +44,7 @@ public final class BrokerAudit {
         Destinations destinations = state.destinations();
         destinations.durableQueues().forEach(audit::addQueue);
         destinations.temporaries().forEachQueue(audit::addQueue);
-        nameless.forEach(audit::addQueue);
+        nameless.forEach(audit::addUnserved);
         for (Topic topic : destinations.topics()) {
             topic.ownSubscriptions().forEach(audit::addQueue);
         }

@@ -50,8 +50,17 @@ public final class StateAudit {
 
     /** Counts the references of a queue's entries; a queue that was added before is skipped. */
     public void addQueue(MessageQueue queue) {
+        add(queue, true);
+    }
+
+    /** As {@link #addQueue}, for messages that no consumer can get, such as those of an uncommitted transaction. */
+    public void addUnserved(MessageQueue queue) {
+        add(queue, false);
+    }
+
+    private void add(MessageQueue queue, boolean isServed) {
         if (!queues.containsKey(queue)) {
-            queues.put(queue, new QueueAudit(queue, this::report));
+            queues.put(queue, new QueueAudit(queue, isServed, this::report));
             queue.forEach(this::addEntry);
         }
     }

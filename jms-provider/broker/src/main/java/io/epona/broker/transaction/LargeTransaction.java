@@ -113,6 +113,6 @@ public final class LargeTransaction {
     }
 
     void audit(StateAudit audit) {
-        parts.forEach(part -> audit.addQueue(part.messages()));
+        parts.forEach(part -> audit.addUnserved(part.messages()));
     }
 }

@@ -32,7 +32,7 @@ class InsertionTest {
         queue.forEach((chunk, index) -> numbers.add(chunk.number(index)));
         assertEquals(LongStream.rangeClosed(1, count).boxed().toList(), numbers);
         List<String> problems = new ArrayList<>();
-        new QueueAudit(queue, problems::add).finish();
+        new QueueAudit(queue, true, problems::add).finish();
         assertEquals(List.of(), problems);
     }
 
