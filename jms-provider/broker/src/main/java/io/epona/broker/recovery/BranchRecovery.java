@@ -1,6 +1,7 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.delivery.Publisher;
+import io.epona.broker.destination.Sender;
 import io.epona.broker.effects.BranchAcknowledgedDecoder;
 import io.epona.broker.effects.BranchCompletedDecoder;
 import io.epona.broker.effects.BranchForgottenDecoder;
@@ -149,10 +150,15 @@ public final class BranchRecovery {
         Branch branch =
                 new Branch(xid, new BranchEffects.Origin(connection, effect.clientId(), startedMs), 0, work.sent);
         producers.forEachLong(branch::addProducer);
+        work.sent.restoreSender(senderOf(branch));
         branch.prepare(number, preparedMs);
         store.outcomes().remove(xid);
         store.add(branch);
         store.recordedAt(branch, work.position, position);
+    }
+
+    private static Sender senderOf(Branch branch) {
+        return new Sender(branch.origin().connection(), branch.origin().clientId());
     }
 
     private static byte[] globalId(BranchPreparedDecoder effect) {
@@ -196,7 +202,7 @@ public final class BranchRecovery {
         if (transaction == null) {
             LOGGER.warn("messages of a transaction in doubt are lost: xid={} transaction={}", branch.xid(), number);
         } else {
-            branch.work().addLarge(transaction, null);
+            branch.work().addLarge(transaction, senderOf(branch));
         }
     }
 

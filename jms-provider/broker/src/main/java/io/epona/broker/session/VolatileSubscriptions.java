@@ -44,7 +44,8 @@ final class VolatileSubscriptions {
      */
     VolatileSubscription open(
             Connection connection, Topic topic, Selector selector, boolean isNoLocal, HistoryReader past) {
-        Admission admission = new Admission(selector, isNoLocal ? sender -> sender == connection.sender() : null);
+        Admission admission =
+                new Admission(selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
         Terms terms = new Terms(topic, selector, false, isNoLocal);
         return add(QueueName.ofTopic(topic.name()), terms, admission, past, () -> {});
     }

@@ -49,15 +49,11 @@ public final class BranchWork {
      * Where a message came from and goes to.
      *
      * @param target null if it is to be found anew, as after a restart
-     * @param sender null if it is not known any more
+     * @param sender null until recovery has read who prepared the branch
      */
     public record Send(Target target, Sender sender) {}
 
-    /**
-     * What a session has sent that is in the journal.
-     *
-     * @param sender null if it is not known any more
-     */
+    /** What a session has sent that is in the journal. */
     record Large(LargeTransaction transaction, Sender sender) {}
 
     /** Does something with a message that was sent; the message is valid until it returns. */
@@ -85,6 +81,12 @@ public final class BranchWork {
 
     long fanOutBytes() {
         return fanOutBytes;
+    }
+
+    /** Recovery has read whose branch it is, which subscriptions with {@code noLocal} ask at the commit. */
+    public void restoreSender(Sender sender) {
+        Send send = new Send(null, sender);
+        sends.replaceAll(unknown -> send);
     }
 
     boolean hasLarge() {

@@ -29,8 +29,6 @@ public final class Transaction {
     /** What is in the journal: all or nothing; null for nothing. */
     private LargeTransaction large;
 
-    private boolean isRestricted;
-
     private long length;
     /** Heap for the entries that its messages become beyond one each. */
     private long fanOutBytes;
@@ -46,7 +44,6 @@ public final class Transaction {
 
     public void add(Target target, StoredMessage message) {
         sendCount++;
-        isRestricted |= target.intake() != null;
         length += message.length();
         fanOutBytes += (long) HeapSizes.ENTRY * Math.max(0, queueCount(target, message) - 1);
         if (failure == null && large == null && (length > space.memoryLimit() || memory.isFull())) {
@@ -152,9 +149,14 @@ public final class Transaction {
         return all;
     }
 
-    /** Whether a destination of it has limits, or is paused, so that it may have to wait. */
+    /** Whether it may have to wait: a destination can get a limit or be paused after the message was sent. */
     public boolean isRestricted() {
-        return isRestricted;
+        for (int i = 0; i < targets.size(); i++) {
+            if (targets.get(i).intake() != null) {
+                return true;
+            }
+        }
+        return large != null;
     }
 
     /** Why it cannot commit, null if it can. */
@@ -206,7 +208,6 @@ public final class Transaction {
         releaseAll();
         length = 0;
         fanOutBytes = 0;
-        isRestricted = false;
         sendCount = 0;
         failure = null;
         failureText = "";
