@@ -69,6 +69,11 @@ final class ClusterClock implements EpochClock {
         return Math.max(earliestMs, Math.min(ownMs, latestMs));
     }
 
+    /** This machine's monotonic clock. */
+    long nanoTime() {
+        return nanoTime.getAsLong();
+    }
+
     /** A batch has come from the leader, whose clock said this when it was made. */
     void hear(long leaderMs) {
         heardNs = nanoTime.getAsLong();

@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.EpochClock;
 
 /**
  * The journal of the node that leads. Records get their positions and are in memory at once, as on a single node; durable is
@@ -31,14 +30,14 @@ final class ReplicatedJournal implements Journal {
     private final SegmentJournal files;
     private final Progress progress;
     private final Agreement agreement;
-    private final EpochClock clock;
+    private final ClusterClock clock;
     private final DurabilityListener listener;
     private final Consumer<ReplicatedJournal> onClose;
     private final long term;
     private final OutgoingBatch batch = new OutgoingBatch();
     private final Queue<Sealed> proposed = new ConcurrentLinkedQueue<>();
     private long sequence;
-    private long lookedNs = System.nanoTime();
+    private long lookedNs;
     /** What has to be agreed before anything is handed out. */
     private long doubtedSequence;
 
@@ -66,13 +65,14 @@ final class ReplicatedJournal implements Journal {
             Standby standby,
             long term,
             Agreement agreement,
-            EpochClock clock,
+            ClusterClock clock,
             DurabilityListener listener,
             Consumer<ReplicatedJournal> onClose) {
         this.files = standby.files();
         this.progress = standby.progress();
         this.agreement = agreement;
         this.clock = clock;
+        lookedNs = clock.nanoTime();
         this.listener = listener;
         this.onClose = onClose;
         this.term = term;
@@ -131,7 +131,7 @@ final class ReplicatedJournal implements Journal {
      */
     @Override
     public boolean mayHandOut() {
-        long nowNs = System.nanoTime();
+        long nowNs = clock.nanoTime();
         if (nowNs - lookedNs > CERTAIN_NS) {
             if (batch.isGroupOpen()) {
                 return false;

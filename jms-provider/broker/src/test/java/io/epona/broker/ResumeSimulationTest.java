@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} as many as fit.
  */
-class CoreSimulationTest {
+class ResumeSimulationTest {
     private static final int SEED_COUNT = 200;
     private static final int STEPS = 3_000;
     private static final int CLIENTS = 4;

@@ -1,0 +1,104 @@
+package io.epona.broker.replica;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.RecoveryHandler;
+import io.epona.journal.SegmentJournal;
+import io.epona.journal.SimulatedStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Two nodes around a replicated log that is a list. The leader's journal and the follower are the real ones. The follower applies
+ * what was committed when it is about to take over, which is the same to it as doing so all along.
+ */
+public final class SimulatedCluster implements Agreement {
+    private static final int MARKS_PER_SEGMENT = 16;
+
+    private final ClusterClock clock;
+    private final List<Batch> committed = new ArrayList<>();
+    private final Queue<Batch> proposed = new ArrayDeque<>();
+    private ReplicatedJournal leader;
+    private long term;
+
+    private record Batch(Place place, byte[] content) {}
+
+    public SimulatedCluster(EpochClock wallClock, LongSupplier nanoTime) {
+        clock = new ClusterClock(wallClock, nanoTime);
+    }
+
+    /** A node opens its files, follows until it has all that was committed, and is elected. */
+    public Journal takeOver(SimulatedStore store, RecoveryHandler broker, DurabilityListener listener)
+            throws JournalOpenException {
+        Progress progress = new Progress(broker, new LogMarks(store.config().segmentLength() / MARKS_PER_SEGMENT));
+        SegmentJournal files = store.open(progress, new DurabilityListener() {
+            @Override
+            public void onDurable(long position) {
+                // What counts is what is committed.
+            }
+
+            @Override
+            public void onFailed(Throwable cause) {
+                listener.onFailed(cause);
+            }
+        });
+        Standby follower = new Standby(store.config().directory(), files, broker, progress, clock);
+        NioBuffer buffer = new NioBuffer();
+        for (int index = (int) progress.logPosition(); index < committed.size(); index++) {
+            Batch batch = committed.get(index);
+            buffer.wrap(batch.content());
+            follower.onBatch(batch.place(), buffer, 0, batch.content().length, index + 1);
+            while (store.pollWriter()) {
+                store.pollPipeline();
+            }
+        }
+        leader = new ReplicatedJournal(follower, ++term, this, clock, listener, closing -> commitAll());
+        return leader;
+    }
+
+    /** A quorum has the next batch; whether there was one. */
+    public boolean commitNext() {
+        Batch batch = proposed.poll();
+        if (batch != null) {
+            committed.add(batch);
+            leader.onAgreed(batch.place(), committed.size());
+        }
+        return batch != null;
+    }
+
+    private void commitAll() {
+        while (!proposed.isEmpty()) {
+            commitNext();
+        }
+    }
+
+    /** The leader dies. Some of what it has proposed may have reached a quorum. */
+    public void loseLeader(Random random) {
+        while (!proposed.isEmpty() && random.nextBoolean()) {
+            committed.add(proposed.remove());
+        }
+        proposed.clear();
+    }
+
+    @Override
+    public void propose(Place place, byte[] batch) {
+        proposed.add(new Batch(place, batch));
+    }
+
+    @Override
+    public void join(Member member, long logPosition) {
+        throw new UnsupportedOperationException("nodes join by takeOver");
+    }
+
+    @Override
+    public void close() {
+        // It holds nothing but memory.
+    }
+}

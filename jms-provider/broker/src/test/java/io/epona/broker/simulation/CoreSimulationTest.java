@@ -1,0 +1,120 @@
+package io.epona.broker.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Result;
+import io.epona.testing.scenario.ModelCheck;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The model-based test: random operations on the real core and the real journal over a simulated disk, checked after each one
+ * against the reference model and by the broker's audit.
+ *
+ * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
+ */
+@Tag("slow")
+class CoreSimulationTest {
+    private static final int SEED_COUNT = 400;
+    private static final int OPERATIONS = 300;
+    private static final int SHRINK_RUNS = 150;
+    private static final Pattern FRAME = Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"");
+
+    /** The parts of a message, and a refusal of held deliveries, which {@code ResumeSimulationTest} and others provoke. */
+    private static final Set<String> NOT_ON_THE_WIRE = Set.of("Message", "Values", "HeldRefused");
+
+    private final Coverage coverage = new Coverage();
+    private final ModelCheck check = new ModelCheck(
+            setup -> new SimulationDriver(setup, coverage), EnumSet.allOf(Feature.class), OPERATIONS, SHRINK_RUNS);
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.DAYS)
+    void shouldDoWhatTheModelPredictsWithEveryRequestAndProperty() throws IOException {
+        check.runSeeds(SEED_COUNT);
+
+        if (Long.getLong("epona.seed") == null) {
+            assertEquals(List.of(), unusedFrames(), "add an operation that uses them");
+            assertEquals(propertyKeys(), coverage.properties, "add them to PropertyDraw");
+            assertEquals(EnumSet.complementOf(EnumSet.of(BranchVerb.NULL_VAL)), coverage.verbs);
+        }
+    }
+
+    private List<String> unusedFrames() throws IOException {
+        try (InputStream schema = Protocol.class.getResourceAsStream("/sbe/epona-wire.xml")) {
+            return FRAME.matcher(new String(schema.readAllBytes(), StandardCharsets.UTF_8))
+                    .results()
+                    .filter(frame -> !coverage.templates.contains(Integer.parseInt(frame.group(2))))
+                    .map(frame -> frame.group(1))
+                    .filter(name -> !NOT_ON_THE_WIRE.contains(name))
+                    .toList();
+        }
+    }
+
+    /** The broker names them all when it rejects one. */
+    private static Set<String> propertyKeys() {
+        String rejection = assertThrows(
+                        IllegalArgumentException.class, () -> DestinationProperties.NONE.with(Map.of("none", "")))
+                .getMessage();
+        return new TreeSet<>(List.of(rejection.replaceAll(".*allowed=", "").split(",")));
+    }
+
+    @Test
+    void shouldRepeatARunExactlyFromItsSeed() {
+        for (long seed = 1; seed <= 5; seed++) {
+            assertEquals(check.trace(seed), check.trace(seed), "seed=" + seed);
+        }
+    }
+
+    @Test
+    void shouldShrinkALostMessageToAFewOperations() {
+        ModelCheck lossy = new ModelCheck(this::lossyDriver, Set.of(Feature.VIRTUAL_TIME), OPERATIONS, SHRINK_RUNS);
+
+        String failure = assertThrows(AssertionError.class, () -> lossy.run(1)).getMessage();
+
+        assertTrue(failure.startsWith("rerun with -Depona.seed=1\n"), failure);
+        assertTrue(failure.lines().count() < 10, failure);
+    }
+
+    /** Its clients confirm long bursts of messages without sending them. */
+    private Driver lossyDriver(BrokerSetup setup) {
+        Driver real = new SimulationDriver(setup, coverage);
+        ClientDriver clients = proxy(
+                ClientDriver.class,
+                (self, method, arguments) -> "send".equals(method.getName())
+                                && arguments[1] instanceof List<?> messages
+                                && messages.size() > 6
+                        ? Collections.nCopies(messages.size(), Result.ACCEPTED)
+                        : method.invoke(real.clients(), arguments));
+        return proxy(
+                Driver.class,
+                (self, method, arguments) ->
+                        "clients".equals(method.getName()) ? clients : method.invoke(real, arguments));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}

@@ -1,0 +1,296 @@
+package io.epona.broker.simulation;
+
+import io.epona.broker.core.BrokerCore;
+import io.epona.broker.replica.SimulatedCluster;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.SimulatedStore;
+import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Restart;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The real core on the real journal, on one thread. Sockets, event loop, journal writer, segment pipeline and replication take
+ * turns in an order that a seed decides, and the process can be ended between any two turns or disk operations.
+ */
+final class SimulatedNode implements DurabilityListener {
+    /** On a full second, and shortly before a full minute. */
+    private static final long START_MS = 1_800_000_050_000L;
+
+    /** The wall clock moves on with each restart, so that message numbers are not used again. */
+    private static final long RESTART_MS = 5;
+
+    /** Longer than the broker ever has a client wait. */
+    private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final int MAX_BUSY_TURNS = 200_000;
+    /** Left alone, the broker may write so many times what its log has, and so much more. */
+    private static final int IDLE_WRITE_FACTOR = 4;
+
+    private static final long IDLE_WRITE_LENGTH = 40 * 1024 * 1024;
+    private static final int UNARMED = -1;
+
+    private final SimulatedLoop loop = new SimulatedLoop();
+    private final SimulatedSettings settings;
+    private final List<SimulatedStore> nodes = new ArrayList<>();
+    /** Null for a single broker. */
+    private final SimulatedCluster cluster;
+
+    private final List<SimulatedPeer> sockets = new ArrayList<>();
+    private final Queue<Runnable> toClients = new ArrayDeque<>();
+
+    private Random random;
+    private SimulatedStore store;
+    private Journal journal;
+    private BrokerCore core;
+    private long nowMs = START_MS;
+    private boolean isDurableDue;
+    private boolean isDiskFull;
+    private int eventsUntilCrash = UNARMED;
+
+    SimulatedNode(BrokerSetup setup) {
+        random = new Random(setup.seed());
+        settings = SimulatedSettings.draw(setup, this::nowMs);
+        cluster = setup.has(Feature.REPLICATION) ? new SimulatedCluster(this::nowMs, loop::nowNs) : null;
+        for (int node = 0; node < (cluster == null ? 1 : 2); node++) {
+            nodes.add(new SimulatedStore(settings.journal(), loop::nowNs, this::onDiskOperation));
+        }
+        store = nodes.get(0);
+        start();
+    }
+
+    private void start() {
+        try {
+            core = new BrokerCore(
+                    settings.core(),
+                    handler -> journal =
+                            cluster == null ? store.open(handler, this) : cluster.takeOver(store, handler, this),
+                    loop,
+                    this::nowMs);
+        } catch (JournalOpenException e) {
+            throw new AssertionError("broker does not start: " + e, e);
+        }
+        core.reloadBy(onDone -> {
+            core.changeUsers(settings.core().users());
+            onDone.accept(null);
+        });
+        core.start();
+        loop.requestCycle();
+    }
+
+    /** Ends the process and starts another one; in a cluster, mostly on the other node. */
+    void restart(Restart how) {
+        eventsUntilCrash = UNARMED;
+        if (how == Restart.GRACEFUL) {
+            core.stop(ErrorCode.BROKER_CLOSING, "");
+            journal.close();
+        } else if (how == Restart.POWER_LOSS) {
+            store.losePower(random);
+        }
+        if (cluster != null) {
+            cluster.loseLeader(random);
+            store = isDiskFull || random.nextInt(4) == 0 ? store : nodes.get(1 - nodes.indexOf(store));
+        }
+        loop.clear();
+        sockets.clear();
+        toClients.clear();
+        isDurableDue = false;
+        nowMs += RESTART_MS;
+        start();
+    }
+
+    /** How a crash may end the process without breaking the promise of its durability level. */
+    Restart anyCrash() {
+        boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster != null;
+        return isSynced && random.nextInt(4) > 0 ? Restart.POWER_LOSS : Restart.KILL;
+    }
+
+    /** Syncs what the broker writes without a sync of its own, such as delivery counts, which the model does not let go. */
+    void sync() {
+        store.sync();
+    }
+
+    /** The process ends after so many turns and disk operations; never, if that is negative. */
+    void crashAfter(int events) {
+        eventsUntilCrash = events;
+    }
+
+    boolean isArmed() {
+        return eventsUntilCrash >= 0;
+    }
+
+    private void onEvent() {
+        if (eventsUntilCrash >= 0 && eventsUntilCrash-- == 0) {
+            throw new SimulatedCrash();
+        }
+    }
+
+    private void onDiskOperation() {
+        loop.pass(settings.diskLatencyNs());
+        onEvent();
+    }
+
+    /** @param client is given the broker's frames, in the order of all frames to all clients */
+    SimulatedPeer connect(SimulatedPeer.FrameSink client) {
+        SimulatedPeer socket =
+                new SimulatedPeer(loop, (from, frame) -> toClients.add(() -> client.onFrame(from, frame)));
+        socket.bind(core.accept(socket));
+        sockets.removeIf(SimulatedPeer::isClosed);
+        sockets.add(socket);
+        return socket;
+    }
+
+    /** Runs until a condition holds. */
+    void await(BooleanSupplier condition, String what) {
+        if (!runUntil(condition, loop.nowNs() + DEADLINE_NS)) {
+            throw new AssertionError("broker does not answer: " + what);
+        }
+    }
+
+    /** Runs until there is nothing to do, and so much of the loop's time has passed. */
+    void idle(long ms) {
+        long limit = journal.appendPosition() + IDLE_WRITE_FACTOR * journal.logLength() + IDLE_WRITE_LENGTH;
+        BooleanSupplier isSpinning = () -> journal.appendPosition() > limit;
+        if (runUntil(isSpinning, loop.nowNs())
+                || runUntil(isSpinning, loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms))) {
+            throw new AssertionError("broker writes without end: logLength=" + journal.logLength());
+        }
+    }
+
+    private boolean runUntil(BooleanSupplier condition, long endNs) {
+        int busyTurns = 0;
+        while (!condition.getAsBoolean()) {
+            if (turn()) {
+                onEvent();
+                if (++busyTurns > MAX_BUSY_TURNS) {
+                    throw new AssertionError("broker never rests: logLength=" + journal.logLength());
+                }
+            } else if (loop.nowNs() >= endNs) {
+                return false;
+            } else {
+                loop.skipTo(endNs);
+            }
+        }
+        return true;
+    }
+
+    /** Gives one of those a turn that have something to do; whether there was any. */
+    private boolean turn() {
+        if (random.nextInt(settings.pipelineOneIn()) == 0) {
+            store.pollPipeline();
+        }
+        int actors = 5;
+        int first = random.nextInt(actors);
+        for (int i = 0; i < actors; i++) {
+            boolean hasWorked =
+                    switch ((first + i) % actors) {
+                        case 0 -> carryFrames();
+                        case 1 -> runLoop();
+                        case 2 -> store.pollWriter();
+                        case 3 -> cluster != null && cluster.commitNext();
+                        default -> deliverFrames();
+                    };
+            if (hasWorked) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean carryFrames() {
+        int left = 1 << random.nextInt(8);
+        boolean isAny = false;
+        for (int i = 0; i < sockets.size() && !core.isSaturated(); i++) {
+            while (left > 0 && sockets.get(i).carry()) {
+                left--;
+                isAny = true;
+            }
+        }
+        return isAny;
+    }
+
+    private boolean runLoop() {
+        if (isDurableDue) {
+            isDurableDue = false;
+            core.onDurable();
+            loop.requestCycle();
+        }
+        boolean isCycleDue = loop.runDueTasks();
+        if (isCycleDue) {
+            core.endCycle();
+        }
+        return isCycleDue;
+    }
+
+    private boolean deliverFrames() {
+        boolean isAny = !toClients.isEmpty();
+        for (int left = 1 << random.nextInt(10); left > 0 && !toClients.isEmpty(); left--) {
+            toClients.remove().run();
+        }
+        return isAny;
+    }
+
+    /** Lets the pipeline catch up, which otherwise runs by chance. */
+    void drainPipeline() {
+        while (store.pollPipeline()) {
+            store.pollWriter();
+        }
+        loop.requestCycle();
+    }
+
+    boolean setDiskFull(boolean isFull) {
+        drainPipeline();
+        isDiskFull = isFull;
+        store.setFull(isFull);
+        drainPipeline();
+        return journal.isFull();
+    }
+
+    @Override
+    public void onDurable(long position) {
+        isDurableDue = true;
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        throw new AssertionError("journal has failed: " + cause, cause);
+    }
+
+    void reseed(long seed) {
+        random = new Random(seed);
+    }
+
+    Random random() {
+        return random;
+    }
+
+    long nowMs() {
+        return nowMs;
+    }
+
+    void setClock(long newNowMs) {
+        nowMs = newNowMs;
+    }
+
+    BrokerCore core() {
+        return core;
+    }
+
+    Journal journal() {
+        return journal;
+    }
+
+    boolean hasUsers() {
+        return settings.core().users().isConfigured();
+    }
+}

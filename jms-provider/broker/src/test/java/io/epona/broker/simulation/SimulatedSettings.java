@@ -1,0 +1,88 @@
+package io.epona.broker.simulation;
+
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.Retention;
+import io.epona.broker.settings.Tracking;
+import io.epona.broker.users.User;
+import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.JournalConfig;
+import io.epona.protocol.Durability;
+import io.epona.protocol.scram.ScramVerifier;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.model.Topology;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * The settings of a simulated broker that make no difference to the model, drawn from their extremes.
+ *
+ * @param diskLatencyNs of each write or fsync; on a slow disk the event loop leaves them to the writer
+ * @param pipelineOneIn how seldom the journal's pipeline gets to run
+ */
+record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
+    static final int GRACE_MS = 200;
+    static final String USER = "operator";
+    static final String PASSWORD = "secret";
+
+    private static final int KIB = 1024;
+    private static final int MIB = 1024 * KIB;
+    private static final List<User> USERS = List.of(
+            new User(USER, ScramVerifier.of(PASSWORD.toCharArray(), ScramVerifier.MIN_ITERATIONS), Set.of(User.ADMIN)));
+
+    static SimulatedSettings draw(BrokerSetup setup, EpochClock clock) {
+        SplittableRandom random = new SplittableRandom(setup.seed()).split();
+        Durability level = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;
+        Limits limits = new Limits(
+                setup.has(Feature.MAXIMUM_BODIES) ? 64 * MIB : oneOf(random, 60_000, MIB, 64 * MIB),
+                oneOf(random, 64 * KIB, 2 * MIB),
+                oneOf(random, 1, 1_000, 30_000, MIB),
+                100);
+        CoreSettings core = new CoreSettings(
+                limits,
+                GRACE_MS,
+                true,
+                level,
+                destinations(setup),
+                setup.has(Feature.USERS) ? Users.of(USERS, false, null) : Users.none(),
+                new CoreSettings.Transactions(Topology.FOREVER_MS, Topology.FOREVER_MS));
+        JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
+                .level(level == Durability.OS ? DurabilityLevel.OS : DurabilityLevel.FSYNC)
+                .segmentLength(oneOf(random, 64 * KIB, 64 * KIB, 128 * KIB))
+                .writeBufferLength(oneOf(random, 4 * KIB, 4 * KIB, 64 * KIB))
+                .hotTailLength(oneOf(random, 0, 0, 16 * KIB, 256 * KIB))
+                .readCacheLength(256 * KIB)
+                .saturationLength(oneOf(random, 64 * KIB, 32 * MIB))
+                .spareSegments(random.nextInt(3))
+                .clock(() -> Instant.ofEpochMilli(clock.time()))
+                .build();
+        return new SimulatedSettings(core, journal, oneOf(random, 0, 400_000), oneOf(random, 1, 4, 200));
+    }
+
+    private static int oneOf(SplittableRandom random, int... values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    private static DestinationSettings destinations(BrokerSetup setup) {
+        DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(!setup.has(Feature.NO_AUTO_CREATE));
+        DestinationProperties values = DestinationProperties.NONE.with(setup.patternSettings());
+        return values.isEmpty()
+                ? settings
+                : settings.with(
+                        "#",
+                        values.over(DeliveryPolicy.DEFAULT),
+                        values.over(DestinationLimits.NONE),
+                        values.over(Retention.NONE),
+                        values.over(Tracking.DEFAULT));
+    }
+}

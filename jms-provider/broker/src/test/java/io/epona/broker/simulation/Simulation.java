@@ -1,0 +1,268 @@
+package io.epona.broker.simulation;
+
+import io.epona.journal.Journal;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.CloseConnectionEncoder;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.FaultDriver;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Restart;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** A simulated broker with its clients, and the faults that befall them. Clients hide a crash as the real one does. */
+final class Simulation implements FaultDriver {
+    /** Enough of the loop's time for what the broker does a few milliseconds later. */
+    private static final long SETTLE_MS = 25;
+
+    /** The broker looks at its wall clock every second. */
+    static final long CLOCK_CHECK_MS = 1_100;
+
+    /** The bound in durability.md, with the allowance for many destinations. */
+    private static final int SPARE_SEGMENTS = 12;
+
+    /** What the records of the largest fan-out take. */
+    private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
+
+    private static final int ADMIN = SessionId.CLIENTS;
+    private static final int IDS_PER_CLIENT = 10;
+
+    final SimulatedNode broker;
+
+    private final BrokerSetup setup;
+    private final Coverage coverage;
+    private final List<WireApplication> clients = new ArrayList<>();
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private long lastId;
+    private boolean hasCrashed;
+
+    Simulation(BrokerSetup setup, Coverage coverage) {
+        this.setup = setup;
+        this.coverage = coverage;
+        broker = new SimulatedNode(setup);
+        for (int client = 0; client <= ADMIN; client++) {
+            clients.add(newClient(client));
+        }
+    }
+
+    private WireApplication newClient(int client) {
+        lastId += IDS_PER_CLIENT;
+        return new WireApplication(broker, coverage, setup, client, lastId, deliveries);
+    }
+
+    WireApplication client(int client) {
+        return clients.get(client);
+    }
+
+    /** The administrator's. */
+    WireApplication admin() {
+        return clients.get(ADMIN);
+    }
+
+    WireApplication ownerOf(int consumer) {
+        return clients.stream()
+                .filter(client -> client.consumers.containsKey(consumer))
+                .findAny()
+                .orElseThrow();
+    }
+
+    void forgetConsumers(Predicate<WireConsumer> isGone) {
+        clients.forEach(client -> client.consumers.values().removeIf(isGone));
+    }
+
+    /** A subscription that is not durable ends with its last open consumer, and takes along what closed ones hold. */
+    void forgetEndedSubscriptions() {
+        List<WireConsumer> open = clients.stream()
+                .flatMap(client -> client.consumers.values().stream())
+                .filter(consumer -> !consumer.isClosed)
+                .toList();
+        forgetConsumers(consumer -> consumer.isClosed
+                && consumer.spec.destination().isTopic()
+                && consumer.isVolatile()
+                && open.stream().noneMatch(consumer::sharesSubscriptionWith));
+    }
+
+    void replace(int client) {
+        clients.set(client, newClient(client));
+        forgetEndedSubscriptions();
+    }
+
+    List<Delivery> takeDeliveries() {
+        // A schedule whose destination was missing tries again every second.
+        boolean isPolling = setup.has(Feature.SCHEDULES) && setup.has(Feature.NO_AUTO_CREATE);
+        broker.idle(isPolling ? CLOCK_CHECK_MS : SETTLE_MS);
+        List<Delivery> taken = List.copyOf(deliveries);
+        deliveries.clear();
+        return taken;
+    }
+
+    void settle() {
+        broker.idle(SETTLE_MS);
+    }
+
+    <T> T repeating(Supplier<T> call) {
+        return repeating(List.of(), call);
+    }
+
+    /**
+     * Makes a call, and once more if the broker crashes meanwhile.
+     *
+     * @param settling the deliveries that the call acknowledges
+     */
+    <T> T repeating(List<Delivery> settling, Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (SimulatedCrash crash) {
+            hasCrashed = true;
+            broker.restart(broker.anyCrash());
+            resume(clients, settling);
+            return call.get();
+        }
+    }
+
+    private void resume(List<WireApplication> resuming, List<Delivery> settling) {
+        resuming.forEach(client -> client.reopen(broker.random(), settling));
+        resuming.forEach(WireApplication::finishResume);
+    }
+
+    /** Resumes the clients that the broker has disconnected because a destination of theirs was deleted. */
+    void resumeDisconnected() {
+        String code = Integer.toString(ErrorCode.DESTINATION_DELETED.number());
+        resume(
+                clients.stream()
+                        .filter(client ->
+                                String.valueOf(client.wire.disconnection()).startsWith(code))
+                        .toList(),
+                List.of());
+    }
+
+    @Override
+    public void beginOperation(long seed) {
+        broker.reseed(seed);
+    }
+
+    @Override
+    public void checkHealth() {
+        List<String> discrepancies = broker.core().audit();
+        Violation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);
+        Violation.unless(broker.core().failedRequestCount() == 0, "request has failed", () -> "see the log");
+        for (WireApplication client : clients) {
+            Violation.unless(client.wire.disconnection() == null, "client is disconnected", client.wire::disconnection);
+        }
+    }
+
+    @Override
+    public long nowMs() {
+        return broker.nowMs();
+    }
+
+    @Override
+    public void setClock(long newNowMs) {
+        broker.setClock(newNowMs);
+        repeating(() -> {
+            broker.idle(CLOCK_CHECK_MS);
+            return null;
+        });
+    }
+
+    @Override
+    public void restart(Restart how, Set<Integer> lostClients) {
+        settle();
+        broker.sync();
+        broker.restart(how);
+        lostClients.forEach(client -> clients.get(client).consumers.clear());
+        resume(
+                IntStream.rangeClosed(0, ADMIN)
+                        .filter(client -> !lostClients.contains(client))
+                        .mapToObj(clients::get)
+                        .toList(),
+                List.of());
+        lostClients.forEach(this::replace);
+        broker.idle(SimulatedSettings.GRACE_MS + CLOCK_CHECK_MS);
+    }
+
+    @Override
+    public void armCrash() {
+        broker.sync();
+        broker.crashAfter(broker.random().nextInt(1 << broker.random().nextInt(2, 8)));
+    }
+
+    @Override
+    public boolean disarmCrash() {
+        if (broker.isArmed()) {
+            // Right behind the answer, or during what the broker does by itself afterwards.
+            repeating(() -> {
+                if (broker.isArmed() && broker.random().nextBoolean()) {
+                    throw new SimulatedCrash();
+                }
+                settle();
+                return null;
+            });
+            broker.crashAfter(-1);
+        }
+        boolean wasCrash = hasCrashed;
+        hasCrashed = false;
+        if (wasCrash) {
+            broker.idle(SimulatedSettings.GRACE_MS + CLOCK_CHECK_MS);
+        }
+        return wasCrash;
+    }
+
+    @Override
+    public void dropSocket(int client) {
+        // The broker may notice only when the client is back.
+        if (broker.random().nextBoolean()) {
+            clients.get(client).wire.breakOff();
+        }
+        resume(List.of(clients.get(client)), List.of());
+    }
+
+    @Override
+    public void loseClient(int client) {
+        WireConnection lost = clients.get(client).wire;
+        if (broker.random().nextBoolean()) {
+            lost.breakOff();
+            broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
+        } else {
+            WireConnection wire = admin().wire;
+            wire.ask(request -> new CloseConnectionEncoder()
+                            .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                            .request(request)
+                            .connection(lost.name())
+                            .limit())
+                    .accepted();
+        }
+        replace(client);
+    }
+
+    @Override
+    public boolean setDiskFull(boolean isFull) {
+        boolean isNoticed = broker.setDiskFull(isFull);
+        broker.idle(2 * CLOCK_CHECK_MS);
+        return isNoticed;
+    }
+
+    @Override
+    public void checkLogIsBounded() {
+        broker.drainPipeline();
+        broker.idle(30_000);
+        Journal journal = broker.journal();
+        long appended = journal.appendPosition();
+        broker.idle(CLOCK_CHECK_MS);
+        Violation.unless(appended == journal.appendPosition(), "idle broker writes", () -> "position=" + appended);
+        long bound = 2 * (journal.liveLength() + (setup.has(Feature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
+                + (long) SPARE_SEGMENTS * journal.segmentLength();
+        Violation.unless(
+                journal.logLength() <= bound + (setup.has(Feature.MAXIMUM_BODIES) ? Protocol.MAX_FRAME_LENGTH : 0),
+                "log does not shrink",
+                () -> "logLength=" + journal.logLength() + " liveLength=" + journal.liveLength() + " bound=" + bound);
+    }
+}

@@ -1,0 +1,59 @@
+package io.epona.broker.simulation;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.core.read.ListAppender;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.FaultDriver;
+import org.slf4j.LoggerFactory;
+
+/** Runs the model's operations against a simulated broker. An error in the broker's log fails the run. */
+final class SimulationDriver implements Driver {
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
+    private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
+    private final Simulation simulation;
+    private final WireClients clients;
+    private final WireAdmin admin;
+
+    SimulationDriver(BrokerSetup setup, Coverage coverage) {
+        simulation = new Simulation(setup, coverage);
+        clients = new WireClients(simulation);
+        admin = new WireAdmin(simulation);
+        // Runs provoke warnings by the thousand.
+        logger.setLevel(Level.ERROR);
+        errors.start();
+        logger.addAppender(errors);
+    }
+
+    @Override
+    public ClientDriver clients() {
+        return clients;
+    }
+
+    @Override
+    public AdminDriver admin() {
+        return admin;
+    }
+
+    @Override
+    public FaultDriver faults() {
+        return simulation;
+    }
+
+    @Override
+    public void close() {
+        logger.detachAppender(errors);
+        logger.setLevel(null);
+        if (!errors.list.isEmpty()) {
+            ILoggingEvent first = errors.list.get(0);
+            throw new AssertionError(
+                    first.getFormattedMessage(),
+                    first.getThrowableProxy() instanceof ThrowableProxy thrown ? thrown.getThrowable() : null);
+        }
+    }
+}

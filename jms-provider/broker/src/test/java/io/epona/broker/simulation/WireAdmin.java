@@ -1,0 +1,384 @@
+package io.epona.broker.simulation;
+
+import io.epona.protocol.wire.CreateDestinationEncoder;
+import io.epona.protocol.wire.CreateScheduleEncoder;
+import io.epona.protocol.wire.DeleteDestinationEncoder;
+import io.epona.protocol.wire.DeleteScheduleEncoder;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.DestinationsListedDecoder;
+import io.epona.protocol.wire.HeartbeatEncoder;
+import io.epona.protocol.wire.InspectEncoder;
+import io.epona.protocol.wire.InspectedDecoder;
+import io.epona.protocol.wire.ListDestinationsEncoder;
+import io.epona.protocol.wire.ListSubscriptionsEncoder;
+import io.epona.protocol.wire.LocateMessageEncoder;
+import io.epona.protocol.wire.MessagesHandledDecoder;
+import io.epona.protocol.wire.MoveMessagesEncoder;
+import io.epona.protocol.wire.PurgeMessagesEncoder;
+import io.epona.protocol.wire.ReloadEncoder;
+import io.epona.protocol.wire.ReplayMessagesEncoder;
+import io.epona.protocol.wire.RescheduleMessagesEncoder;
+import io.epona.protocol.wire.SeekSubscriptionEncoder;
+import io.epona.protocol.wire.SetPropertiesEncoder;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.DestinationState;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.Selector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What administrators do, as frames. */
+final class WireAdmin implements AdminDriver {
+    private static final Set<String> OF_QUEUES = Set.of("delayedMessages", "browsableQueue");
+    private static final int TOP_PRIORITY = 9;
+    private static final int PAGE_ROWS = 1_000;
+    private static final int SWEEP_MESSAGES = 1_000;
+
+    private final Simulation simulation;
+    private final WireConnection wire;
+    private int replayCount;
+
+    /** Where a sweep goes on, and how many messages its next request may take. */
+    private record Cursor(short priority, long lastMessage, long afterMessage, int limit) {}
+
+    private interface SweepRequest {
+        int encode(long request, Cursor cursor);
+    }
+
+    private record Row(DestinationKind kind, String name, String clientId, DestinationState state) {}
+
+    WireAdmin(Simulation simulation) {
+        this.simulation = simulation;
+        this.wire = simulation.admin().wire;
+    }
+
+    private Result ask(WireConnection.Request request) {
+        return simulation.repeating(() -> wire.ask(request).result());
+    }
+
+    private static MessagesHandledDecoder handled(WireConnection.Frame frame) {
+        return new MessagesHandledDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
+    }
+
+    @Override
+    public Result create(Address destination) {
+        return ask(request -> new CreateDestinationEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .kind(WireMessages.kind(destination))
+                .name(destination.name())
+                .limit());
+    }
+
+    @Override
+    public Result delete(Address destination, boolean isForced, Set<Integer> closed) {
+        Result result = ask(request -> new DeleteDestinationEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .kind(WireMessages.kind(destination))
+                .force(WireConnection.flag(isForced))
+                .name(destination.name())
+                .limit());
+        if (!closed.isEmpty()) {
+            simulation.settle();
+            simulation.forgetConsumers(consumer -> closed.contains(consumer.id));
+            simulation.resumeDisconnected();
+        }
+        return result;
+    }
+
+    @Override
+    public Result setProperties(Address destination, Map<String, String> changes) {
+        wire.coverage().properties.addAll(changes.keySet());
+        return ask(request -> {
+            SetPropertiesEncoder frame = new SetPropertiesEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .request(request)
+                    .kind(WireMessages.kind(destination))
+                    .create(WireConnection.flag(true));
+            SetPropertiesEncoder.ChangesEncoder group = frame.changesCount(changes.size());
+            new TreeMap<>(changes)
+                    .forEach((key, value) -> group.next()
+                            .takenBack(WireConnection.flag(value == null))
+                            .key(key)
+                            .value(value == null ? "" : value));
+            return frame.name(destination.name()).limit();
+        });
+    }
+
+    private Result sweep(int limit, SweepRequest step) {
+        return simulation.repeating(() -> {
+            long count = 0;
+            Cursor cursor = new Cursor((short) TOP_PRIORITY, 0, 0, Math.min(limit, SWEEP_MESSAGES));
+            while (true) {
+                Cursor from = cursor;
+                MessagesHandledDecoder answer = handled(wire.ask(request -> step.encode(request, from)));
+                count += answer.count();
+                if (answer.complete() != 0 || count >= limit) {
+                    return new Result(count, null);
+                }
+                int left = (int) Math.min(limit - count, SWEEP_MESSAGES);
+                cursor = new Cursor(answer.priority(), answer.lastMessage(), answer.afterMessage(), left);
+            }
+        });
+    }
+
+    @Override
+    public Result purge(Address queue, Selector selector, int limit) {
+        return sweep(
+                limit,
+                (request, cursor) -> new PurgeMessagesEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .maxMessages(cursor.limit())
+                        .priority(cursor.priority())
+                        .lastMessage(cursor.lastMessage())
+                        .afterMessage(cursor.afterMessage())
+                        .force(WireConnection.flag(false))
+                        .queue(queue.name())
+                        .selector(selector.text())
+                        .limit());
+    }
+
+    @Override
+    public Result move(Address queue, Address target, Selector selector, int limit) {
+        return sweep(
+                limit,
+                (request, cursor) -> new MoveMessagesEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .maxMessages(cursor.limit())
+                        .priority(cursor.priority())
+                        .lastMessage(cursor.lastMessage())
+                        .afterMessage(cursor.afterMessage())
+                        .queue(queue.name())
+                        .selector(selector.text())
+                        .target(target.name())
+                        .limit());
+    }
+
+    @Override
+    public Result reschedule(Address queue, Selector selector, long dueMs) {
+        return sweep(
+                Integer.MAX_VALUE,
+                (request, cursor) -> new RescheduleMessagesEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .maxMessages(cursor.limit())
+                        .priority(cursor.priority())
+                        .lastMessage(cursor.lastMessage())
+                        .afterMessage(cursor.afterMessage())
+                        .dueMs(dueMs)
+                        .queue(queue.name())
+                        .selector(selector.text())
+                        .limit());
+    }
+
+    /** One request of a replay: 0 begins it. */
+    private interface ReplayRequest {
+        WireConnection.Frame ask(long replay, long afterMessage, boolean forgetsName);
+    }
+
+    @Override
+    public Result replay(Address source, Address target, Selector selector, long fromMs, long toMs) {
+        String name = "replay-" + ++replayCount;
+        ReplayRequest step = (replay, afterMessage, forgetsName) -> wire.ask(request -> new ReplayMessagesEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .kind(WireMessages.kind(source))
+                .replay(replay)
+                .afterMessage(afterMessage)
+                .fromMs(fromMs)
+                .toMs(toMs)
+                .forget(WireConnection.flag(forgetsName))
+                .source(source.name())
+                .selector(selector.text())
+                .target(target.name())
+                .name(name)
+                .limit());
+        WireConnection.Frame begun = simulation.repeating(() -> step.ask(0, 0, false));
+        if (begun.error() != null) {
+            return begun.result();
+        }
+        long replay = handled(begun).lastMessage();
+        long count = 0;
+        MessagesHandledDecoder answer = null;
+        while (answer == null || answer.complete() == 0) {
+            long afterMessage = answer == null ? 0 : answer.afterMessage();
+            answer = handled(simulation.repeating(() -> step.ask(replay, afterMessage, false)));
+            count += answer.count();
+        }
+        simulation.repeating(() -> step.ask(replay, 0, true));
+        return new Result(count, null);
+    }
+
+    @Override
+    public Result seek(String clientId, String subscription, long fromMs) {
+        return ask(request -> new SeekSubscriptionEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .from(WireConsumer.position(fromMs))
+                .clientId(clientId)
+                .subscription(subscription)
+                .limit());
+    }
+
+    @Override
+    public Result createSchedule(ScheduleSpec schedule) {
+        Map<String, String> properties = schedule.labels().properties();
+        byte[] body = schedule.body().bytes();
+        return ask(request -> {
+            CreateScheduleEncoder frame = new CreateScheduleEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .request(request)
+                    .kind(WireMessages.kind(schedule.destination()));
+            CreateScheduleEncoder.PropertiesEncoder group = frame.propertiesCount(properties.size());
+            properties.forEach((key, value) -> group.next().key(key).value(value));
+            return frame.name(schedule.name())
+                    .cron(ScheduleSpec.CRON)
+                    .zone("UTC")
+                    .destination(schedule.destination().name())
+                    .putBody(body, 0, body.length)
+                    .limit();
+        });
+    }
+
+    @Override
+    public Result deleteSchedule(String name) {
+        return ask(request -> new DeleteScheduleEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .name(name)
+                .limit());
+    }
+
+    /** @param page encodes the request for the rows behind one, which is null at first */
+    private List<Row> list(Function<Row, WireConnection.Request> page) {
+        List<Row> all = new ArrayList<>();
+        boolean isComplete = false;
+        while (!isComplete) {
+            WireConnection.Frame frame = wire.ask(page.apply(all.isEmpty() ? null : all.get(all.size() - 1)))
+                    .accepted();
+            DestinationsListedDecoder listed =
+                    new DestinationsListedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+            isComplete = listed.complete() != 0;
+            int first = all.size();
+            for (DestinationsListedDecoder.RowsDecoder row : listed.rows()) {
+                DestinationState state =
+                        new DestinationState(row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
+                all.add(new Row(row.kind(), row.name(), row.clientId(), state));
+            }
+            for (DestinationsListedDecoder.PropertiesDecoder property : listed.properties()) {
+                all.get(first + property.row()).state().properties().put(property.key(), property.value());
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public Map<Address, DestinationState> destinations() {
+        int rows = simulation.broker.random().nextInt(8) == 0 ? 2 : PAGE_ROWS;
+        return list(last -> request -> new ListDestinationsEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .kind(DestinationKind.NONE)
+                        .afterKind(last == null ? DestinationKind.NONE : last.kind())
+                        .maxRows(rows)
+                        .afterName(last == null ? "" : last.name())
+                        .pattern("")
+                        .limit())
+                .stream()
+                .collect(Collectors.toMap(
+                        row -> new Address(row.name(), row.kind() == DestinationKind.TOPIC), Row::state));
+    }
+
+    @Override
+    public Map<String, Long> subscriptions(Address topic) {
+        return list(last -> request -> new ListSubscriptionsEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .maxRows(PAGE_ROWS)
+                        .topic(topic.name())
+                        .afterClientId(last == null ? "" : last.clientId())
+                        .afterName(last == null ? "" : last.name())
+                        .limit())
+                .stream()
+                .collect(Collectors.toMap(
+                        row -> row.clientId() + "/" + row.name(),
+                        row -> row.state().messages()));
+    }
+
+    @Override
+    public boolean isStored(Message message) {
+        MessagesHandledDecoder answer = null;
+        while (answer == null || answer.complete() == 0 && answer.count() == 0) {
+            long afterMessage = answer == null ? 0 : answer.afterMessage();
+            answer = handled(wire.ask(request -> new LocateMessageEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .request(request)
+                    .kind(WireMessages.kind(message.destination()))
+                    .afterMessage(afterMessage)
+                    .destination(message.destination().name())
+                    .messageId(WireMessages.messageId(message))
+                    .limit()));
+        }
+        return answer.count() == 1;
+    }
+
+    /** The broker names its reports when it is asked for one that it does not have, so a new one is read, too. */
+    @Override
+    public void readReports(Address destination, Message message) {
+        String uri = (destination.isTopic() ? "topic://" : "queue://") + destination.name();
+        Map<String, String> subjects = Map.of(
+                "delayedMessages",
+                uri,
+                "browsableQueue",
+                destination.name(),
+                "pastMessages",
+                (destination.isPattern() ? "*" : uri) + " 0 0 " + Selector.RED.text(),
+                "messageTrace",
+                message == null ? "ID:none" : WireMessages.messageId(message));
+        String rejection = inspect("none", "", 0).error();
+        for (String report : rejection.replaceAll(".*\\[|].*", "").split(", ")) {
+            if (!destination.isTopic() || !OF_QUEUES.contains(report)) {
+                readReport(report, subjects.getOrDefault(report, ""));
+            }
+        }
+        wire.write(new HeartbeatEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .limit());
+        wire.ask(request -> new ReloadEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .limit())
+                .accepted();
+    }
+
+    private void readReport(String report, String about) {
+        InspectedDecoder page = null;
+        while (page == null || page.complete() == 0) {
+            WireConnection.Frame frame =
+                    inspect(report, about, page == null ? 0 : page.next()).accepted();
+            page = new InspectedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+        }
+    }
+
+    private WireConnection.Frame inspect(String report, String about, long after) {
+        return wire.ask(request -> new InspectEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .maxRows(PAGE_ROWS)
+                .after(after)
+                .report(report)
+                .about(about)
+                .limit());
+    }
+}

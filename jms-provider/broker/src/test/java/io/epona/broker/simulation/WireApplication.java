@@ -1,0 +1,182 @@
+package io.epona.broker.simulation;
+
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
+import io.epona.protocol.wire.BrowsedDecoder;
+import io.epona.protocol.wire.ConsumerOpenedDecoder;
+import io.epona.protocol.wire.CreateTemporaryEncoder;
+import io.epona.protocol.wire.DeliveryDecoder;
+import io.epona.protocol.wire.DisconnectEncoder;
+import io.epona.protocol.wire.HeldRefusedDecoder;
+import io.epona.protocol.wire.ProducerCreditDecoder;
+import io.epona.protocol.wire.ResumeCompleteEncoder;
+import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendRejectedDecoder;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.Transactions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** One run of an application: a connection with a session of each mode, its consumers and temporary destinations. */
+final class WireApplication {
+    final WireConnection wire;
+    final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();
+    final Set<Address> temporaries = new LinkedHashSet<>();
+    /** What the browser that is at work has got. */
+    final List<Delivery> browsed = new ArrayList<>();
+
+    private final List<WireSession> sessions = new ArrayList<>();
+    private final List<Delivery> deliveries;
+    private final List<String> refused = new ArrayList<>();
+
+    /**
+     * @param id of its connection; no other has the next few
+     * @param deliveries is given what its consumers get
+     */
+    WireApplication(
+            SimulatedNode broker,
+            Coverage coverage,
+            BrokerSetup setup,
+            int client,
+            long id,
+            List<Delivery> deliveries) {
+        this.deliveries = deliveries;
+        String clientId = client < SessionId.CLIENTS ? SessionId.clientId(client) : "";
+        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && client == Transactions.CHECKED_CLIENT;
+        wire = new WireConnection(broker, coverage, id, clientId, this::onFrame);
+        for (SessionId.Mode mode : SessionId.Mode.values()) {
+            sessions.add(new WireSession(wire, new SessionId(client, mode), id + mode.ordinal(), isChecked));
+        }
+        wire.connect();
+        sessions.forEach(WireSession::open);
+    }
+
+    WireSession session(SessionId.Mode mode) {
+        return sessions.get(mode.ordinal());
+    }
+
+    private boolean onFrame(WireConnection.Frame frame) {
+        switch (frame.template()) {
+            case DeliveryDecoder.TEMPLATE_ID ->
+                onDelivery(new DeliveryDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header()));
+            case BrowsedDecoder.TEMPLATE_ID ->
+                onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header()));
+            case HeldRefusedDecoder.TEMPLATE_ID -> {
+                HeldRefusedDecoder more =
+                        new HeldRefusedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+                more.refused().forEach(each -> refused.add(more.consumer() + "/" + each.deliveryId()));
+            }
+            case SendConfirmedDecoder.TEMPLATE_ID,
+                    SendRejectedDecoder.TEMPLATE_ID,
+                    ProducerCreditDecoder.TEMPLATE_ID,
+                    AcknowledgeConfirmedDecoder.TEMPLATE_ID ->
+                sessions.get(frame.buffer().getInt(Protocol.HEADER_LENGTH)).onFrame(frame);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void onDelivery(DeliveryDecoder frame) {
+        WireConsumer consumer = consumers.get((int) frame.consumer());
+        if (consumer == null || frame.deliveryId() != consumer.nextDeliveryId++) {
+            throw new AssertionError("unexpected delivery: consumer=" + frame.consumer() + " id=" + frame.deliveryId());
+        }
+        byte[] message = new byte[frame.messageLength()];
+        frame.getMessage(message, 0, message.length);
+        Delivery delivery =
+                WireMessages.decode(consumer.id, frame.deliveryId(), frame.deliveryCount(), message, frame.checksum());
+        consumer.held.put(
+                delivery.tag(),
+                new WireConsumer.Held(frame.messageNumber(), delivery.headers().isPersistent()));
+        deliveries.add(delivery);
+    }
+
+    private void onBrowsed(BrowsedDecoder frame) {
+        byte[] message = new byte[frame.messageLength()];
+        frame.getMessage(message, 0, message.length);
+        browsed.add(WireMessages.decode(0, frame.messageNumber(), frame.deliveryCount(), message, frame.checksum()));
+    }
+
+    /** Forgets deliveries that are settled, and closed consumers that hold no others. */
+    void forget(List<Delivery> settled) {
+        settled.forEach(delivery -> consumers.get(delivery.consumer()).held.remove(delivery.tag()));
+        consumers.values().removeIf(consumer -> consumer.isClosed && consumer.held.isEmpty());
+    }
+
+    /**
+     * The first half of resuming: connects, and states its temporary destinations, sessions, consumers and what they hold.
+     *
+     * @param settling deliveries whose acknowledgement is under way. The broker may refuse these, and no others
+     */
+    void reopen(Random random, List<Delivery> settling) {
+        if (wire.connect()) {
+            consumers
+                    .values()
+                    .forEach(consumer ->
+                            consumer.held.values().removeIf(held -> consumer.isVolatile() || !held.isPersistent()));
+        }
+        temporaries.forEach(this::createTemporary);
+        sessions.forEach(WireSession::open);
+        for (WireConsumer consumer : consumers.values()) {
+            if (!consumer.isClosed || !consumer.held.isEmpty()) {
+                reopen(consumer, random.nextBoolean() ? Protocol.MAX_GROUP_COUNT : 1);
+            }
+        }
+        settling.forEach(delivery -> refused.remove(delivery.consumer() + "/" + delivery.tag()));
+        if (!refused.isEmpty()) {
+            throw new AssertionError("held messages are refused in time: " + refused);
+        }
+    }
+
+    private void reopen(WireConsumer consumer, int inFirstFrame) {
+        WireConnection.Frame opened = consumer.open(wire, true, inFirstFrame).accepted();
+        new ConsumerOpenedDecoder()
+                .wrapAndApplyHeader(opened.buffer(), 0, opened.header())
+                .refused()
+                .forEach(each -> refused.add(consumer.id + "/" + each.deliveryId()));
+        if (consumer.isClosed) {
+            consumer.close(wire);
+        }
+    }
+
+    /** The second half: repeats its open transactions. */
+    void finishResume() {
+        sessions.forEach(WireSession::replay);
+        wire.write(new ResumeCompleteEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .limit());
+    }
+
+    void createTemporary(Address address) {
+        wire.ask(request -> new CreateTemporaryEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .destinationKind(WireMessages.kind(address))
+                        .destination(address.name())
+                        .limit())
+                .accepted();
+    }
+
+    /** Says goodbye, with or without closing its sessions first. */
+    void close(boolean closesSessions) {
+        if (closesSessions) {
+            sessions.forEach(WireSession::close);
+        }
+        wire.write(new DisconnectEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .code(0)
+                .reason("")
+                .limit());
+    }
+}

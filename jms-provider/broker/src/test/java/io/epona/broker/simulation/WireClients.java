@@ -1,0 +1,327 @@
+package io.epona.broker.simulation;
+
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseEncoder;
+import io.epona.protocol.wire.ConsumerCreditEncoder;
+import io.epona.protocol.wire.DeleteTemporaryEncoder;
+import io.epona.protocol.wire.ExpiredEncoder;
+import io.epona.protocol.wire.GiveBackEncoder;
+import io.epona.protocol.wire.LoadEncoder;
+import io.epona.protocol.wire.LookEncoder;
+import io.epona.protocol.wire.UnsubscribeEncoder;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.Decision;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What applications do, as frames. */
+final class WireClients implements ClientDriver {
+    private static final long CREDIT_BYTES = 1 << 30;
+    private static final int TOP_PRIORITY = 9;
+
+    private final Simulation simulation;
+
+    WireClients(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    private WireSession session(SessionId id) {
+        return simulation.client(id.client()).session(id.mode());
+    }
+
+    private Random random() {
+        return simulation.broker.random();
+    }
+
+    @Override
+    public List<Result> send(SessionId id, List<Message> messages) {
+        WireSession session = session(id);
+        List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
+        List<Long> sequences = messages.stream()
+                .map(message -> message.isPersistent() || random().nextBoolean() ? session.nextSequence() : 0)
+                .toList();
+        return simulation.repeating(() -> {
+            for (int i = 0; i < encoded.size(); i++) {
+                session.send(encoded.get(i), sequences.get(i));
+            }
+            return sequences.stream().map(session::outcome).toList();
+        });
+    }
+
+    @Override
+    public Result sendBlocked(SessionId id, Message message, Runnable action) {
+        WireSession session = session(id);
+        long sequence = session.nextSequence();
+        session.send(WireMessages.encode(message), sequence);
+        simulation.settle();
+        action.run();
+        return session.outcome(sequence);
+    }
+
+    @Override
+    public void sendInTransaction(SessionId id, List<Message> messages) {
+        messages.forEach(message -> session(id).sendInTransaction(WireMessages.encode(message)));
+    }
+
+    @Override
+    public Result commit(SessionId id, List<Delivery> consumed) {
+        if (id.mode() == SessionId.Mode.XA) {
+            return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.COMMIT_ONE_PHASE);
+        }
+        WireSession session = session(id);
+        boolean isAutomatic = id.mode() == SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE && random().nextBoolean();
+        long sequence = isAutomatic ? 0 : session.nextSequence();
+        Result result = simulation.repeating(
+                consumed, () -> isAutomatic ? session.acknowledge(consumed) : session.commit(sequence, consumed));
+        if (result.isAccepted()) {
+            session.endTransaction();
+            simulation.client(id.client()).forget(consumed);
+        } else {
+            rollBack(id, consumed);
+        }
+        return result;
+    }
+
+    private Result complete(SessionId id, List<Delivery> consumed, BranchEnd end, BranchVerb verb) {
+        WireSession session = session(id);
+        Result result = simulation.repeating(consumed, () -> {
+            session.endBranch(consumed, end);
+            return session.complete(session.branch(), verb);
+        });
+        session.endTransaction();
+        simulation.client(id.client()).forget(consumed);
+        return result;
+    }
+
+    @Override
+    public void rollBack(SessionId id, List<Delivery> seen) {
+        if (id.mode() == SessionId.Mode.XA) {
+            complete(id, seen, random().nextBoolean() ? BranchEnd.SUCCESS : BranchEnd.FAIL, BranchVerb.ROLLBACK);
+            return;
+        }
+        session(id).recover(seen);
+        session(id).endTransaction();
+        WireApplication client = simulation.client(id.client());
+        client.consumers.values().stream()
+                .filter(consumer -> consumer.session.equals(id))
+                .forEach(consumer -> consumer.held.clear());
+        client.forget(List.of());
+    }
+
+    @Override
+    public String branch(SessionId id) {
+        return session(id).branch();
+    }
+
+    @Override
+    public Result prepare(SessionId id, List<Delivery> consumed) {
+        return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.PREPARE);
+    }
+
+    @Override
+    public Result decide(String branch, Decision decision) {
+        WireSession session = simulation.admin().session(SessionId.Mode.XA);
+        Result result = simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
+        if (decision == Decision.OPERATOR_COMMIT || decision == Decision.OPERATOR_ROLLBACK) {
+            simulation.repeating(() -> session.complete(branch, BranchVerb.FORGET));
+        }
+        return result;
+    }
+
+    @Override
+    public Set<String> preparedBranches() {
+        return simulation.admin().session(SessionId.Mode.XA).preparedBranches();
+    }
+
+    @Override
+    public Result open(ConsumerSpec spec) {
+        WireApplication client = simulation.client(spec.session().client());
+        WireConsumer consumer = new WireConsumer(spec.id(), spec.session(), spec);
+        Result result = consumer.open(client.wire, false, 0).result();
+        if (result.isAccepted()) {
+            client.consumers.put(spec.id(), consumer);
+        }
+        if (spec.fromMs() != ConsumerSpec.NOW) {
+            simulation.broker.idle(Simulation.CLOCK_CHECK_MS);
+        }
+        return result;
+    }
+
+    @Override
+    public void close(int id, List<Delivery> seen) {
+        WireApplication client = simulation.ownerOf(id);
+        WireConsumer consumer = client.consumers.get(id);
+        consumer.held.keySet().retainAll(seen.stream().map(Delivery::tag).collect(Collectors.toSet()));
+        consumer.close(client.wire);
+        client.forget(List.of());
+        if (consumer.isVolatile()) {
+            simulation.forgetEndedSubscriptions();
+        }
+    }
+
+    @Override
+    public void pull(int consumer, int credit) {
+        if (credit > 0) {
+            grant(consumer, credit);
+        }
+        WireConnection wire = simulation.ownerOf(consumer).wire;
+        wire.ask(request -> new LookEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .consumer(consumer)
+                        .endsCredit(WireConnection.flag(true))
+                        .limit())
+                .accepted();
+    }
+
+    @Override
+    public void grant(int consumer, int credit) {
+        WireConnection wire = simulation.ownerOf(consumer).wire;
+        wire.write(new ConsumerCreditEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .consumer(consumer)
+                .messages(credit)
+                .bytes(CREDIT_BYTES)
+                .limit());
+    }
+
+    @Override
+    public List<Delivery> takeDeliveries() {
+        return simulation.takeDeliveries();
+    }
+
+    @Override
+    public void giveBack(Delivery delivery, boolean isExpired) {
+        WireApplication client = simulation.ownerOf(delivery.consumer());
+        WireConnection wire = client.wire;
+        if (isExpired) {
+            wire.write(new ExpiredEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .consumer(delivery.consumer())
+                    .deliveryId(delivery.tag())
+                    .limit());
+        } else {
+            GiveBackEncoder frame = new GiveBackEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .consumer(delivery.consumer());
+            frame.rangesCount(1).next().from(delivery.tag()).to(delivery.tag());
+            wire.write(frame.limit());
+        }
+        client.forget(List.of(delivery));
+    }
+
+    @Override
+    public void forget(List<Delivery> deliveries) {
+        deliveries.forEach(delivery -> simulation.ownerOf(delivery.consumer()).forget(List.of(delivery)));
+    }
+
+    @Override
+    public List<Delivery> load(List<Delivery> deliveries, SessionId session, int id) {
+        WireApplication client = simulation.client(session.client());
+        WireConsumer source = client.consumers.get(deliveries.get(0).consumer());
+        client.wire
+                .ask(request -> {
+                    LoadEncoder frame = new LoadEncoder()
+                            .wrapAndApplyHeader(client.wire.buffer(), 0, WireConnection.HEADER)
+                            .request(request)
+                            .source(source.id)
+                            .session(session.mode().ordinal())
+                            .consumer(id);
+                    LoadEncoder.DeliveriesEncoder group = frame.deliveriesCount(deliveries.size());
+                    deliveries.forEach(delivery -> group.next().deliveryId(delivery.tag()));
+                    return frame.limit();
+                })
+                .accepted();
+        WireConsumer loaded = new WireConsumer(id, session, source.spec);
+        loaded.isClosed = true;
+        client.consumers.put(id, loaded);
+        List<Delivery> renamed = new ArrayList<>();
+        for (Delivery each : deliveries) {
+            long tag = loaded.nextDeliveryId++;
+            loaded.held.put(tag, source.held.remove(each.tag()));
+            renamed.add(new Delivery(
+                    id, tag, each.count(), each.destination(), each.headers(), each.properties(), each.body()));
+        }
+        return renamed;
+    }
+
+    @Override
+    public List<Delivery> browse(Address queue, Selector selector) {
+        WireApplication client = simulation.admin();
+        client.browsed.clear();
+        BrowseAnsweredDecoder answer = null;
+        while (answer == null || answer.complete() == 0) {
+            BrowseAnsweredDecoder last = answer;
+            WireConnection.Frame frame = client.wire.ask(request -> new BrowseEncoder()
+                    .wrapAndApplyHeader(client.wire.buffer(), 0, WireConnection.HEADER)
+                    .request(request)
+                    .session(0)
+                    .messages(1 << random().nextInt(1, 10))
+                    .priority(last == null ? TOP_PRIORITY : last.priority())
+                    .bytes(CREDIT_BYTES)
+                    .lastMessage(last == null ? 0 : last.lastMessage())
+                    .afterMessage(last == null ? 0 : last.afterMessage())
+                    .queue(queue.name())
+                    .selector(selector.text())
+                    .limit());
+            if (frame.error() != null) {
+                return List.of();
+            }
+            answer = new BrowseAnsweredDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+        }
+        return List.copyOf(client.browsed);
+    }
+
+    @Override
+    public Result unsubscribe(int client, String subscription) {
+        WireConnection wire = simulation.client(client).wire;
+        return simulation.repeating(() -> wire.ask(request -> new UnsubscribeEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .subscription(subscription)
+                        .limit())
+                .result());
+    }
+
+    @Override
+    public void createTemporary(int client, Address address) {
+        simulation.client(client).createTemporary(address);
+        simulation.client(client).temporaries.add(address);
+    }
+
+    @Override
+    public Result deleteTemporary(int client, Address address) {
+        WireConnection wire = simulation.client(client).wire;
+        Result result = wire.ask(request -> new DeleteTemporaryEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .destinationKind(WireMessages.kind(address))
+                        .destination(address.name())
+                        .limit())
+                .result();
+        if (result.isAccepted()) {
+            simulation.client(client).temporaries.remove(address);
+            simulation.forgetConsumers(consumer -> consumer.spec.destination().equals(address));
+        }
+        return result;
+    }
+
+    @Override
+    public void reconnect(int client) {
+        simulation.client(client).close(random().nextBoolean());
+        simulation.settle();
+        simulation.replace(client);
+    }
+}

@@ -1,0 +1,227 @@
+package io.epona.broker.simulation;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.scram.ScramClient;
+import io.epona.protocol.scram.ScramException;
+import io.epona.protocol.scram.ScramKeys;
+import io.epona.protocol.wire.AuthenticateEncoder;
+import io.epona.protocol.wire.AuthenticatedDecoder;
+import io.epona.protocol.wire.ChallengeDecoder;
+import io.epona.protocol.wire.DisconnectDecoder;
+import io.epona.protocol.wire.HeartbeatDecoder;
+import io.epona.protocol.wire.HelloEncoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.ProofEncoder;
+import io.epona.protocol.wire.ResponseDecoder;
+import io.epona.protocol.wire.WelcomeDecoder;
+import io.epona.testing.driver.Result;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** A client's connection over its successive sockets: the handshake, requests and their responses. */
+final class WireConnection {
+    static final MessageHeaderEncoder HEADER = new MessageHeaderEncoder();
+
+    private static final int HEARTBEAT_MS = 30_000;
+
+    private final SimulatedNode broker;
+    private final Coverage coverage;
+    private final long id;
+    private final String clientId;
+    private final Predicate<Frame> listener;
+    private final NioBuffer buffer = NioBuffer.growable(1024);
+    private final Queue<Frame> handshake = new ArrayDeque<>();
+    /** All of them begin with the number of their request. */
+    private final Map<Long, Frame> responses = new HashMap<>();
+
+    private SimulatedPeer socket;
+    private long lastRequest;
+    private long brokerRun;
+    private String disconnection;
+    private ScramKeys keys;
+
+    /** A frame from the broker. */
+    record Frame(NioBuffer buffer, MessageHeaderDecoder header, int template) {
+        /** Why a request was rejected; null if this is no such response. */
+        String error() {
+            if (template != ResponseDecoder.TEMPLATE_ID) {
+                return null;
+            }
+            ResponseDecoder response = new ResponseDecoder().wrapAndApplyHeader(buffer, 0, header);
+            return response.code() == 0 ? null : response.code() + " " + response.text();
+        }
+
+        Result result() {
+            return new Result(0, error());
+        }
+
+        Frame accepted() {
+            if (error() != null) {
+                throw new AssertionError("request is rejected: " + error());
+            }
+            return this;
+        }
+    }
+
+    /** Encodes a request into {@link #buffer}, and returns its length. */
+    interface Request {
+        int encode(long request);
+    }
+
+    /** @param listener is offered each frame first, and says whether it has dealt with it */
+    WireConnection(SimulatedNode broker, Coverage coverage, long id, String clientId, Predicate<Frame> listener) {
+        this.broker = broker;
+        this.coverage = coverage;
+        this.id = id;
+        this.clientId = clientId;
+        this.listener = listener;
+    }
+
+    /** Opens a socket; whether the broker has been restarted since the last one. */
+    boolean connect() {
+        boolean isResumed = socket != null;
+        socket = broker.connect(this::onFrame);
+        disconnection = null;
+        responses.clear();
+        handshake.clear();
+        if (broker.hasUsers()) {
+            authenticate();
+        }
+        write(new HelloEncoder()
+                .wrapAndApplyHeader(buffer, 0, HEADER)
+                .magic(Protocol.MAGIC)
+                .protocolVersion(Protocol.VERSION)
+                .resumed(flag(isResumed))
+                .connectionIdHigh(id)
+                .connectionIdLow(id)
+                .heartbeatMs(HEARTBEAT_MS)
+                .clientId(clientId)
+                .product("simulation")
+                .limit());
+        Frame welcome = nextOfHandshake();
+        long formerRun = brokerRun;
+        brokerRun = new WelcomeDecoder()
+                .wrapAndApplyHeader(welcome.buffer(), 0, welcome.header())
+                .brokerRunId();
+        return brokerRun != formerRun;
+    }
+
+    private void authenticate() {
+        ScramClient scram = new ScramClient(SimulatedSettings.USER);
+        write(new AuthenticateEncoder()
+                .wrapAndApplyHeader(buffer, 0, HEADER)
+                .magic(Protocol.MAGIC)
+                .protocolVersion(Protocol.VERSION)
+                .clientFirst(scram.first())
+                .limit());
+        Frame challenge = nextOfHandshake();
+        try {
+            String proof = scram.proof(
+                    new ChallengeDecoder()
+                            .wrapAndApplyHeader(challenge.buffer(), 0, challenge.header())
+                            .serverFirst(),
+                    this::keys);
+            write(new ProofEncoder()
+                    .wrapAndApplyHeader(buffer, 0, HEADER)
+                    .clientFinal(proof)
+                    .limit());
+        } catch (ScramException e) {
+            throw new AssertionError("challenge is malformed", e);
+        }
+        nextOfHandshake();
+    }
+
+    private ScramKeys keys(byte[] salt, int iterations) {
+        if (keys == null) {
+            keys = ScramKeys.derive(SimulatedSettings.PASSWORD.toCharArray(), salt, iterations);
+        }
+        return keys;
+    }
+
+    private Frame nextOfHandshake() {
+        await(() -> !handshake.isEmpty(), "handshake");
+        return handshake.remove();
+    }
+
+    private void onFrame(SimulatedPeer from, byte[] bytes) {
+        NioBuffer content = WireMessages.wrap(bytes);
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(content, 0);
+        Frame frame = new Frame(content, header, header.templateId());
+        coverage.templates.add(frame.template());
+        if (from != socket || listener.test(frame)) {
+            return;
+        }
+        switch (frame.template()) {
+            case WelcomeDecoder.TEMPLATE_ID, ChallengeDecoder.TEMPLATE_ID, AuthenticatedDecoder.TEMPLATE_ID ->
+                handshake.add(frame);
+            case DisconnectDecoder.TEMPLATE_ID -> {
+                DisconnectDecoder disconnect = new DisconnectDecoder().wrapAndApplyHeader(content, 0, header);
+                disconnection = disconnect.code() + " " + disconnect.reason();
+            }
+            case HeartbeatDecoder.TEMPLATE_ID -> {
+                // It says only that the broker is there.
+            }
+            default -> responses.put(Integer.toUnsignedLong(content.getInt(Protocol.HEADER_LENGTH)), frame);
+        }
+    }
+
+    NioBuffer buffer() {
+        return buffer;
+    }
+
+    /** Sends what is in {@link #buffer}. */
+    void write(int length) {
+        coverage.templates.add(new MessageHeaderDecoder().wrap(buffer, 0).templateId());
+        socket.write(WireMessages.bytes(buffer, length));
+    }
+
+    /** Sends a request without waiting; its number. */
+    long post(Request request) {
+        write(request.encode(++lastRequest));
+        return lastRequest;
+    }
+
+    Frame response(long request) {
+        await(() -> responses.containsKey(request), "request");
+        return responses.remove(request);
+    }
+
+    Frame ask(Request request) {
+        return response(post(request));
+    }
+
+    void await(BooleanSupplier condition, String what) {
+        broker.await(() -> disconnection != null || condition.getAsBoolean(), what);
+        if (disconnection != null) {
+            throw new AssertionError("client is disconnected: " + disconnection);
+        }
+    }
+
+    /** Why the broker has ended the present socket; null if it has not. */
+    String disconnection() {
+        return disconnection;
+    }
+
+    void breakOff() {
+        socket.breakOff();
+    }
+
+    /** As reports show it. */
+    String name() {
+        return "%016x%016x".formatted(id, id);
+    }
+
+    Coverage coverage() {
+        return coverage;
+    }
+
+    static short flag(boolean isSet) {
+        return (short) (isSet ? 1 : 0);
+    }
+}

@@ -1,0 +1,114 @@
+package io.epona.broker.simulation;
+
+import io.epona.protocol.wire.CloseConsumerEncoder;
+import io.epona.protocol.wire.HeldMoreEncoder;
+import io.epona.protocol.wire.OpenConsumerEncoder;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.SessionId;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** What a client knows of one of its consumers. */
+final class WireConsumer {
+    final int id;
+    final ConsumerSpec spec;
+    final SessionId session;
+    /** The deliveries that are not settled, by their ids. */
+    final SortedMap<Long, Held> held = new TreeMap<>();
+
+    long nextDeliveryId = 1;
+    boolean isClosed;
+
+    record Held(long messageNumber, boolean isPersistent) {}
+
+    /** @param spec of a loaded consumer, that of its source */
+    WireConsumer(int id, SessionId session, ConsumerSpec spec) {
+        this.id = id;
+        this.session = session;
+        this.spec = spec;
+    }
+
+    /** Whether its queue or subscription ends with the broker. */
+    boolean isVolatile() {
+        Address destination = spec.destination();
+        return destination.isTemporary()
+                || destination.isTopic() && !spec.kind().isDurable();
+    }
+
+    /** Whether both take from the same subscription that is not durable. */
+    boolean sharesSubscriptionWith(WireConsumer other) {
+        return spec.id() == other.spec.id()
+                || spec.kind() == ConsumerSpec.Kind.SHARED
+                        && other.spec.kind() == ConsumerSpec.Kind.SHARED
+                        && spec.subscription().equals(other.spec.subscription())
+                        && SessionId.clientId(session.client()).equals(SessionId.clientId(other.session.client()));
+    }
+
+    /**
+     * Opens it, or opens it again with what it holds.
+     *
+     * @param inFirstFrame how many deliveries {@code OpenConsumer} names at most; {@code HeldMore} has the others
+     */
+    WireConnection.Frame open(WireConnection wire, boolean isResumed, int inFirstFrame) {
+        List<Long> ids = List.copyOf(held.keySet());
+        List<Long> first = ids.subList(0, Math.min(inFirstFrame, ids.size()));
+        List<Long> more = ids.subList(first.size(), ids.size());
+        long request = wire.post(number -> encodeOpen(wire, number, isResumed, first, more.size()));
+        if (!more.isEmpty()) {
+            HeldMoreEncoder frame = new HeldMoreEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .consumer(id);
+            HeldMoreEncoder.HeldEncoder group = frame.heldCount(more.size());
+            more.forEach(tag ->
+                    group.next().deliveryId(tag).messageNumber(held.get(tag).messageNumber()));
+            wire.write(frame.limit());
+        }
+        return wire.response(request);
+    }
+
+    private int encodeOpen(WireConnection wire, long request, boolean isResumed, List<Long> tags, int moreCount) {
+        OpenConsumerEncoder frame = new OpenConsumerEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .session(session.mode().ordinal())
+                .consumer(id)
+                .destinationKind(WireMessages.kind(spec.destination()))
+                .nextDeliveryId(nextDeliveryId)
+                .heldMore(moreCount)
+                .priority(spec.priority())
+                .from(isResumed ? ConsumerSpec.NOW : position(spec.fromMs()));
+        frame.flags()
+                .clear()
+                .resumed(isResumed)
+                .durable(spec.kind().isDurable())
+                .shared(spec.kind().isShared())
+                .noLocal(spec.isNoLocal());
+        OpenConsumerEncoder.HeldEncoder group = frame.heldCount(tags.size());
+        tags.forEach(
+                tag -> group.next().deliveryId(tag).messageNumber(held.get(tag).messageNumber()));
+        return frame.destination(spec.destination().name())
+                .subscription(spec.subscription())
+                .selector(spec.selector().text())
+                .limit();
+    }
+
+    /** A start in history is given as the last microsecond before it. */
+    static long position(long fromMs) {
+        return fromMs <= ConsumerSpec.START ? fromMs : TimeUnit.MILLISECONDS.toMicros(fromMs) - 1;
+    }
+
+    /** Closes it at the broker, which keeps what it still holds for its session. */
+    void close(WireConnection wire) {
+        isClosed = true;
+        wire.ask(request -> new CloseConsumerEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .consumer(id)
+                        .deliveredTo(held.isEmpty() ? 0 : held.lastKey())
+                        .limit())
+                .accepted();
+    }
+}

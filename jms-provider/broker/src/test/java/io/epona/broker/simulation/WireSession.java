@@ -1,0 +1,342 @@
+package io.epona.broker.simulation;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Inquiry;
+import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
+import io.epona.protocol.wire.AcknowledgeEncoder;
+import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.protocol.wire.BranchesListedDecoder;
+import io.epona.protocol.wire.CloseSessionEncoder;
+import io.epona.protocol.wire.CommitEncoder;
+import io.epona.protocol.wire.CompleteBranchEncoder;
+import io.epona.protocol.wire.EndBranchEncoder;
+import io.epona.protocol.wire.ListBranchesEncoder;
+import io.epona.protocol.wire.OpenSessionEncoder;
+import io.epona.protocol.wire.ProducerCreditDecoder;
+import io.epona.protocol.wire.RecoverEncoder;
+import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendEncoder;
+import io.epona.protocol.wire.SendRejectedDecoder;
+import io.epona.protocol.wire.SessionOpenedDecoder;
+import io.epona.protocol.wire.StartBranchEncoder;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** A session on the wire: its sequences, credit, and open transaction or branch, which it sends again when it is resumed. */
+final class WireSession {
+    /** The broker holds a send back for so much of its loop's time. */
+    private static final int SEND_TIMEOUT_MS = 300;
+
+    private static final int FORMAT_ID = 7;
+    private static final String QUALIFIER = "model";
+    private static final String CHECKED_PREFIX = "checked-";
+
+    private final WireConnection wire;
+    private final SessionId id;
+    private final long producerId;
+    private final boolean isChecked;
+    private final List<byte[]> pending = new ArrayList<>();
+    private final Map<Long, String> rejections = new HashMap<>();
+
+    private long credit;
+    private long lastSequence;
+    private long confirmedSequence;
+    private long lastAcknowledgement;
+    private long confirmedAcknowledgement;
+    private int branchCount;
+    private boolean isInBranch;
+
+    /** @param isChecked whether the broker is to ask about its branches */
+    WireSession(WireConnection wire, SessionId id, long producerId, boolean isChecked) {
+        this.wire = wire;
+        this.id = id;
+        this.producerId = producerId;
+        this.isChecked = isChecked;
+    }
+
+    int number() {
+        return id.mode().ordinal();
+    }
+
+    void open() {
+        WireConnection.Frame opened = wire.ask(request -> new OpenSessionEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .session(number())
+                        .producerId(producerId)
+                        .sendTimeoutMs(SEND_TIMEOUT_MS)
+                        .limit())
+                .accepted();
+        credit = new SessionOpenedDecoder()
+                .wrapAndApplyHeader(opened.buffer(), 0, opened.header())
+                .creditBytes();
+    }
+
+    /** Repeats the open transaction, after the session and its consumers have been opened again. */
+    void replay() {
+        if (isInBranch) {
+            startBranch(BranchStart.REPLAY);
+        }
+        for (int i = 0; i < pending.size(); i++) {
+            write(pending.get(i), true, i + 1);
+        }
+    }
+
+    void close() {
+        wire.ask(request -> new CloseSessionEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .session(number())
+                        .limit())
+                .accepted();
+    }
+
+    /** Takes in a confirmation, rejection or credit, all of which begin with the number of their session. */
+    void onFrame(WireConnection.Frame frame) {
+        NioBuffer buffer = frame.buffer();
+        switch (frame.template()) {
+            case SendConfirmedDecoder.TEMPLATE_ID ->
+                confirmedSequence = new SendConfirmedDecoder()
+                        .wrapAndApplyHeader(buffer, 0, frame.header())
+                        .sequence();
+            case AcknowledgeConfirmedDecoder.TEMPLATE_ID ->
+                confirmedAcknowledgement = new AcknowledgeConfirmedDecoder()
+                        .wrapAndApplyHeader(buffer, 0, frame.header())
+                        .sequence();
+            case ProducerCreditDecoder.TEMPLATE_ID ->
+                credit += new ProducerCreditDecoder()
+                        .wrapAndApplyHeader(buffer, 0, frame.header())
+                        .bytes();
+            default -> {
+                SendRejectedDecoder rejected = new SendRejectedDecoder().wrapAndApplyHeader(buffer, 0, frame.header());
+                rejections.put(rejected.sequence(), rejected.code() + " " + rejected.text());
+            }
+        }
+    }
+
+    long nextSequence() {
+        return ++lastSequence;
+    }
+
+    private boolean isSettled(long sequence) {
+        return sequence != 0 && (sequence <= confirmedSequence || rejections.containsKey(sequence));
+    }
+
+    /** Sends outside of a transaction, unless the outcome of the sequence is known. */
+    void send(byte[] message, long sequence) {
+        if (!isSettled(sequence)) {
+            write(message, false, sequence);
+        }
+    }
+
+    private void write(byte[] message, boolean isTransacted, long sequence) {
+        wire.await(() -> credit > 0, "producer credit");
+        credit -= message.length;
+        // Older clients send no checksum.
+        int checksum = id.client() == 1 ? MessageChecksum.NONE : MessageChecksum.of(message, 0, message.length);
+        wire.write(new SendEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .session(number())
+                .transacted(WireConnection.flag(isTransacted))
+                .sequence(sequence)
+                .checksum(checksum)
+                .putMessage(message, 0, message.length)
+                .limit());
+    }
+
+    /** @param sequence 0 for a send that is not confirmed */
+    Result outcome(long sequence) {
+        if (sequence == 0) {
+            return Result.ACCEPTED;
+        }
+        wire.await(() -> isSettled(sequence), "send or commit");
+        return new Result(0, rejections.get(sequence));
+    }
+
+    void sendInTransaction(byte[] message) {
+        if (id.mode() == SessionId.Mode.XA) {
+            ensureBranch();
+        }
+        pending.add(message);
+        write(message, true, pending.size());
+    }
+
+    Result commit(long sequence, List<Delivery> consumed) {
+        CommitEncoder frame = new CommitEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .session(number())
+                .sequence(sequence)
+                .sendCount(pending.size());
+        CommitEncoder.RangesEncoder ranges = frame.rangesCount(ranges(consumed).size());
+        ranges(consumed)
+                .forEach(range -> ranges.next()
+                        .consumer(range.consumer())
+                        .from(range.from())
+                        .to(range.to()));
+        wire.write(frame.limit());
+        return outcome(sequence);
+    }
+
+    private record Range(int consumer, long from, long to) {}
+
+    private static List<Range> ranges(List<Delivery> deliveries) {
+        List<Range> ranges = new ArrayList<>();
+        for (Delivery delivery : deliveries) {
+            Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+            if (last != null && last.consumer() == delivery.consumer() && last.to() + 1 == delivery.tag()) {
+                ranges.set(ranges.size() - 1, new Range(last.consumer(), last.from(), delivery.tag()));
+            } else {
+                ranges.add(new Range(delivery.consumer(), delivery.tag(), delivery.tag()));
+            }
+        }
+        return ranges;
+    }
+
+    /** Acknowledges as the automatic modes do, and asks for the confirmation. */
+    Result acknowledge(List<Delivery> consumed) {
+        long sequence = ++lastAcknowledgement;
+        for (List<Range> each : List.of(ranges(consumed), List.<Range>of())) {
+            AcknowledgeEncoder frame = new AcknowledgeEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .session(number())
+                    .sequence(sequence);
+            AcknowledgeEncoder.RangesEncoder ranges = frame.rangesCount(each.size());
+            each.forEach(range ->
+                    ranges.next().consumer(range.consumer()).from(range.from()).to(range.to()));
+            wire.write(frame.limit());
+        }
+        wire.await(() -> confirmedAcknowledgement >= sequence, "acknowledgement");
+        return Result.ACCEPTED;
+    }
+
+    void recover(List<Delivery> seen) {
+        Map<Integer, Long> lastSeen = new TreeMap<>();
+        seen.forEach(delivery -> lastSeen.merge(delivery.consumer(), delivery.tag(), Math::max));
+        wire.ask(request -> {
+                    RecoverEncoder frame = new RecoverEncoder()
+                            .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                            .request(request)
+                            .session(number());
+                    RecoverEncoder.DeliveredEncoder delivered = frame.deliveredCount(lastSeen.size());
+                    lastSeen.forEach((consumer, tag) ->
+                            delivered.next().consumer(consumer).to(tag));
+                    return frame.limit();
+                })
+                .accepted();
+    }
+
+    /** The transaction or branch is over. */
+    void endTransaction() {
+        pending.clear();
+        branchCount += isInBranch ? 1 : 0;
+        isInBranch = false;
+    }
+
+    String branch() {
+        return (isChecked ? CHECKED_PREFIX : "branch-") + producerId + "-" + branchCount;
+    }
+
+    private static int formatId(String branch) {
+        return branch.startsWith(CHECKED_PREFIX) ? Inquiry.formatId(0) : FORMAT_ID;
+    }
+
+    private void ensureBranch() {
+        if (!isInBranch) {
+            isInBranch = true;
+            startBranch(BranchStart.BEGIN);
+        }
+    }
+
+    private void startBranch(BranchStart start) {
+        Result started = answer(wire.ask(request -> new StartBranchEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .session(number())
+                .part(branchCount + 1)
+                .start(start)
+                .timeoutMs(0)
+                .formatId(formatId(branch()))
+                .globalId(branch())
+                .qualifier(QUALIFIER)
+                .limit()));
+        if (!started.isAccepted()) {
+            throw new AssertionError("branch does not start: " + started);
+        }
+    }
+
+    /** Hands the session's work over to its branch. If that fails, completing the branch tells. */
+    void endBranch(List<Delivery> consumed, BranchEnd end) {
+        ensureBranch();
+        wire.ask(request -> {
+            EndBranchEncoder frame = new EndBranchEncoder()
+                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .request(request)
+                    .session(number())
+                    .part(branchCount + 1)
+                    .end(end)
+                    .doomed(WireConnection.flag(false))
+                    .sendCount(pending.size())
+                    .formatId(formatId(branch()));
+            EndBranchEncoder.RangesEncoder ranges =
+                    frame.rangesCount(ranges(consumed).size());
+            ranges(consumed)
+                    .forEach(range -> ranges.next()
+                            .consumer(range.consumer())
+                            .from(range.from())
+                            .to(range.to()));
+            return frame.globalId(branch()).qualifier(QUALIFIER).limit();
+        });
+    }
+
+    /** @param branch of any session */
+    Result complete(String branch, BranchVerb verb) {
+        wire.coverage().verbs.add(verb);
+        return answer(wire.ask(request -> new CompleteBranchEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .session(number())
+                .verb(verb)
+                .parts(1)
+                .formatId(formatId(branch))
+                .globalId(branch)
+                .qualifier(QUALIFIER)
+                .limit()));
+    }
+
+    private static Result answer(WireConnection.Frame frame) {
+        BranchAnsweredDecoder answer =
+                new BranchAnsweredDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
+        return answer.code() == 0 ? Result.ACCEPTED : Result.rejected("XA " + answer.code() + " " + answer.text());
+    }
+
+    Set<String> preparedBranches() {
+        WireConnection.Frame frame = wire.ask(request -> new ListBranchesEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .session(number())
+                        .all(WireConnection.flag(false))
+                        .limit())
+                .accepted();
+        Set<String> branches = new TreeSet<>();
+        for (BranchesListedDecoder.BranchesDecoder branch : new BranchesListedDecoder()
+                .wrapAndApplyHeader(frame.buffer(), 0, frame.header())
+                .branches()) {
+            branches.add(branch.globalId());
+            branch.skipQualifier();
+            branch.skipClientId();
+        }
+        return branches;
+    }
+}

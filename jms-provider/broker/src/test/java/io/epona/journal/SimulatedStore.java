@@ -1,0 +1,60 @@
+package io.epona.journal;
+
+import io.epona.journal.timing.Scheduling;
+import java.util.Random;
+import java.util.function.LongSupplier;
+
+/** The real journal on a {@link SimulatedDisk}, without threads: the simulation decides when its writer and pipeline run. */
+public final class SimulatedStore {
+    private final JournalConfig config;
+    private final Scheduling scheduling;
+    private final Runnable beforeChange;
+    private SimulatedDisk disk = new SimulatedDisk();
+    private SegmentJournal journal;
+
+    /** @param beforeChange runs before each write, fsync and change of the directory; it may throw to end the process there */
+    public SimulatedStore(JournalConfig config, LongSupplier nanoTime, Runnable beforeChange) {
+        this.config = config;
+        this.scheduling = new Scheduling(false, nanoTime);
+        this.beforeChange = beforeChange;
+    }
+
+    /** Recovers what is on the disk. A journal that was open is abandoned as it is, as by {@code kill -9}. */
+    public SegmentJournal open(RecoveryHandler handler, DurabilityListener listener) throws JournalOpenException {
+        disk.beforeEachChange(count -> beforeChange.run());
+        journal = SegmentJournal.open(config, disk, () -> {}, handler, listener, scheduling);
+        return journal;
+    }
+
+    /** Writes the next batch; whether there was one. */
+    public boolean pollWriter() {
+        return journal.writer().poll();
+    }
+
+    /** Does one step of preparing and dropping segments and writing checkpoints; whether another is due. */
+    public boolean pollPipeline() {
+        return journal.pipeline().poll();
+    }
+
+    /** Syncs all that has been written. */
+    public void sync() {
+        journal.pipeline().requestSync(journal.durablePosition());
+        while (pollWriter()) {
+            pollPipeline();
+        }
+    }
+
+    /** Loses any of what was not synced. */
+    public void losePower(Random random) {
+        disk = disk.afterCrash(SimulatedDisk.Crash.any(random));
+    }
+
+    /** While it is full, no file can grow, whatever is deleted. */
+    public void setFull(boolean isFull) {
+        disk.limitTo(isFull ? 0 : Long.MAX_VALUE);
+    }
+
+    public JournalConfig config() {
+        return config;
+    }
+}

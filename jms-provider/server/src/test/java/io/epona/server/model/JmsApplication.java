@@ -1,0 +1,96 @@
+package io.epona.server.model;
+
+import io.epona.jms.EponaJms;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.BranchXid;
+import io.epona.server.proxy.FrameProxy;
+import io.epona.testing.driver.SessionId;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.Map;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/** One run of an application: a connection with a session of each mode. It fetches nothing ahead. */
+final class JmsApplication implements AutoCloseable {
+    private static final int FORMAT_ID = 7;
+
+    final FrameProxy proxy;
+    final XAConnection connection;
+    /** What reports call its connection. */
+    final String name;
+
+    private final Map<SessionId.Mode, Session> sessions = new EnumMap<>(SessionId.Mode.class);
+    private final XAResource resource;
+    private int branchCount;
+    private boolean isInBranch;
+
+    JmsApplication(int brokerPort, String name, String clientId) throws JMSException, IOException {
+        this.name = name;
+        proxy = new FrameProxy(brokerPort);
+        connection = new EponaXAConnectionFactory(
+                        proxy.uri() + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name)
+                .createXAConnection();
+        if (!clientId.isEmpty()) {
+            connection.setClientID(clientId);
+        }
+        XASession xa = connection.createXASession();
+        resource = xa.getXAResource();
+        sessions.put(SessionId.Mode.XA, xa);
+        sessions.put(SessionId.Mode.TRANSACTED, connection.createSession(Session.SESSION_TRANSACTED));
+        sessions.put(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE, connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE));
+        connection.start();
+    }
+
+    Session session(SessionId.Mode mode) {
+        return sessions.get(mode);
+    }
+
+    /** The session, for sending or receiving; an XA session works on a branch from now on. */
+    Session working(SessionId.Mode mode) throws XAException {
+        if (mode == SessionId.Mode.XA && !isInBranch) {
+            resource.start(xid(branch()), XAResource.TMNOFLAGS);
+            isInBranch = true;
+        }
+        return session(mode);
+    }
+
+    String branch() {
+        return name + "-" + branchCount;
+    }
+
+    static BranchXid xid(String branch) {
+        return BranchXid.of(FORMAT_ID, branch.getBytes(StandardCharsets.UTF_8), new byte[] {1});
+    }
+
+    /** Ends the branch, which the caller completes. */
+    BranchXid endBranch() throws XAException {
+        working(SessionId.Mode.XA);
+        BranchXid xid = xid(branch());
+        isInBranch = false;
+        branchCount++;
+        resource.end(xid, XAResource.TMSUCCESS);
+        return xid;
+    }
+
+    XAResource resource() {
+        return resource;
+    }
+
+    /** Returns when the connection is resumed, and the broker has all that was sent. */
+    void roundTrip() throws JMSException {
+        connection.createSession().close();
+    }
+
+    @Override
+    public void close() throws JMSException, IOException {
+        try (proxy) {
+            connection.close();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.epona.testing.driver;
+
+/** What a run may use. Each seed enables a random subset, so that no feature is drowned out by the others (swarm testing). */
+public enum Feature {
+    NON_PERSISTENT,
+    PRIORITIES,
+    SELECTORS,
+    GROUPS,
+    DELAYS,
+    EXPIRY,
+    TRANSACTIONS,
+    XA,
+    /** Branches about which the broker asks. */
+    CHECKED_TRANSACTIONS,
+    TOPICS,
+    WILDCARDS,
+    TEMPORARY_DESTINATIONS,
+    /** Consumers with standing credit, which get messages that the application has not seen yet. */
+    PREFETCH,
+    /** Deliveries that move to another session, as those of a connection consumer do. */
+    CONNECTION_CONSUMERS,
+    EXCLUSIVE_CONSUMERS,
+    DEAD_LETTERS,
+    REDELIVERY_DELAYS,
+    COUNT_LIMITS,
+    BYTE_LIMITS,
+    AGE_LIMITS,
+    LAST_VALUES,
+    PAUSES,
+    /** Retention, replay, seek, search, and subscriptions that start in the past. */
+    HISTORY,
+    SCHEDULES,
+    /** Purge, move and reschedule. */
+    SWEEPS,
+    DELETION,
+    /** Also of destinations that have consumers. */
+    DELETION_IN_USE,
+    /** Settings for all destinations in the broker's configuration. */
+    PATTERN_SETTINGS,
+    NO_AUTO_CREATE,
+    USERS,
+    /** Enough traffic for the journal to be compacted many times. */
+    CHURN,
+    FAN_OUT,
+    LONG_NAMES,
+    LARGE_BODIES,
+    MAXIMUM_BODIES,
+    RESTARTS,
+    /** Crashes in the middle of an operation, which the client repeats. */
+    CRASHES,
+    /** Lost sockets, and clients that vanish. */
+    CLIENT_FAILURES,
+    FULL_DISK,
+    /** Two nodes, of which the follower takes over at each restart. */
+    REPLICATION,
+    /** The test sets the broker's clock, and need not wait for timeouts. */
+    VIRTUAL_TIME,
+    CLOCK_JUMPS
+}

@@ -1,0 +1,50 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Message;
+
+/** The entry of a message into a queue or topic. All its copies in subscriptions refer to it, and so does history. */
+final class Arrival {
+    final Message message;
+    /** Why it was dead-lettered; empty if it never was. */
+    final String cause;
+
+    final boolean isReplayed;
+    /** The arrival of which this is a repetition in a subscription, or itself. */
+    final Arrival original;
+
+    long order;
+    long timeMs;
+    /** 0 if it never had to wait. */
+    long dueMs;
+
+    boolean isCancelled;
+    /** Whether the log must have it; else it may. */
+    boolean isLogged;
+
+    Arrival(Message message, String cause, boolean isReplayed, long dueMs) {
+        this.message = message;
+        this.cause = cause;
+        this.isReplayed = isReplayed;
+        this.dueMs = dueMs;
+        original = this;
+    }
+
+    private Arrival(Arrival original) {
+        this.original = original;
+        message = original.message.movedTo(original.message.destination(), 0);
+        cause = original.cause;
+        isReplayed = true;
+        order = original.order;
+        timeMs = original.timeMs;
+        dueMs = original.dueMs;
+    }
+
+    static Arrival of(Message message) {
+        return new Arrival(message, "", false, message.deliveryTimeMs());
+    }
+
+    /** As a subscription gets it from history. */
+    Arrival repeated() {
+        return new Arrival(this);
+    }
+}

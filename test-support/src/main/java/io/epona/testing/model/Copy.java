@@ -1,0 +1,116 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Message;
+import java.util.Comparator;
+
+/** A message in one queue or subscription. */
+public final class Copy {
+    /** The order of delivery. */
+    static final Comparator<Copy> DELIVERY_ORDER =
+            Comparator.comparingInt((Copy copy) -> -copy.message().priority()).thenComparingLong(copy -> copy.order);
+
+    /** From the oldest to the newest, for limits and last values. */
+    static final Comparator<Copy> ARRIVAL_ORDER =
+            Comparator.comparingLong((Copy copy) -> copy.arrivalMs).thenComparingLong(copy -> copy.order);
+
+    final Arrival arrival;
+    final Source source;
+    final long enteredStep;
+
+    long order;
+    long arrivalMs;
+    State state = State.READY;
+    /** When it is due, while it is delayed or waits for redelivery. */
+    long dueMs;
+
+    long readyStep;
+    int deliveryCount;
+    /** A newer value of its key has arrived while it was in flight. */
+    boolean isSuperseded;
+    /** Null unless it is delivered. */
+    Receiver holder;
+
+    Delivery delivery;
+
+    enum State {
+        READY,
+        DELAYED,
+        AWAITING_REDELIVERY,
+        DELIVERED,
+        /** Consumed by a prepared branch. */
+        LOCKED,
+        GONE
+    }
+
+    Copy(Arrival arrival, Source source, long nowMs, long step) {
+        this.arrival = arrival;
+        this.source = source;
+        order = arrival.order;
+        enteredStep = step;
+        readyStep = step;
+        dueMs = arrival.dueMs;
+        arrivalMs = Math.max(nowMs, dueMs);
+        state = dueMs > nowMs ? State.DELAYED : State.READY;
+    }
+
+    public Message message() {
+        return arrival.message;
+    }
+
+    /** Null unless it is delivered. */
+    public Delivery delivery() {
+        return delivery;
+    }
+
+    boolean isInFlight() {
+        return state == State.DELIVERED || state == State.LOCKED;
+    }
+
+    boolean isWaiting() {
+        return state == State.DELAYED || state == State.AWAITING_REDELIVERY;
+    }
+
+    boolean isExpired(long nowMs) {
+        return message().expirationMs() != 0 && message().expirationMs() <= nowMs;
+    }
+
+    /** Whether a restart loses it. */
+    boolean isVolatile() {
+        return !message().isPersistent() || !source.isDurable();
+    }
+
+    boolean sharesGroupWith(Copy other) {
+        String group = message().labels().group();
+        return group != null && group.equals(other.message().labels().group());
+    }
+
+    /** Whether a delivery looks like this copy; other copies of the same message may look the same. */
+    boolean matches(Delivery seen) {
+        return message().id().equals(seen.id())
+                && arrival.cause.equals(seen.deadLetterCause())
+                && arrival.isReplayed == seen.isReplayed();
+    }
+
+    /** Takes it from its consumer. */
+    void release(State next) {
+        if (holder != null) {
+            holder.held.remove(this);
+        }
+        holder = null;
+        delivery = null;
+        state = next;
+    }
+
+    void remove() {
+        release(State.GONE);
+        source.copies.remove(this);
+    }
+
+    @Override
+    public String toString() {
+        return message() + "[" + state + (isWaiting() ? " dueMs=" + dueMs : "") + " deliveries=" + deliveryCount
+                + (arrival.cause.isEmpty() ? "" : " " + arrival.cause) + (arrival.isReplayed ? " replayed" : "")
+                + (isSuperseded ? " superseded" : "") + (holder == null ? "" : " consumer=" + holder.id()) + "]";
+    }
+}

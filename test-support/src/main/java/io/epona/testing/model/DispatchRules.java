@@ -1,0 +1,160 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Labels;
+import io.epona.testing.driver.Message;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Which consumer may get which message, and which it must get. Where the manual leaves the choice to the broker, any will do. */
+final class DispatchRules {
+    private final Topology topology;
+
+    DispatchRules(Topology topology) {
+        this.topology = topology;
+    }
+
+    /** Whether a consumer gets a message that is ready. */
+    private enum Verdict {
+        NEVER,
+        MAY,
+        MUST
+    }
+
+    /** The ready copy that a delivery is of; null if there is none. */
+    static Copy find(Receiver consumer, Delivery delivery) {
+        return consumer.source.copies.stream()
+                .filter(copy -> copy.state == Copy.State.READY && copy.matches(delivery))
+                .min(Comparator.comparing((Copy copy) -> copy.deliveryCount + 1 != delivery.count())
+                        .thenComparing(Copy.DELIVERY_ORDER))
+                .orElse(null);
+    }
+
+    /**
+     * Checks a delivery, and notes it.
+     *
+     * @param isAlone whether no other consumer of the source had credit in this step
+     */
+    void deliver(Receiver consumer, Copy copy, Delivery delivery, boolean isAlone) {
+        Supplier<String> details = () -> delivery + " to " + consumer + topology.describe(consumer.source.address);
+        checkContent(copy, delivery);
+        Violation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
+        Violation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
+        Violation.unless(verdict(consumer, copy) != Verdict.NEVER, "delivered to the wrong consumer", details);
+        for (Copy other : consumer.source.copies) {
+            if (other.state == Copy.State.READY && precedes(other, copy)) {
+                Verdict verdict = verdict(consumer, other);
+                boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
+                        ? verdict != Verdict.NEVER
+                        : isAlone && verdict == Verdict.MUST;
+                Violation.unless(!isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
+            }
+        }
+        consumer.credit--;
+        consumer.held.add(copy);
+        consumer.source.owner = consumer;
+        copy.state = Copy.State.DELIVERED;
+        copy.holder = consumer;
+        copy.delivery = delivery;
+    }
+
+    static void checkContent(Copy copy, Delivery delivery) {
+        Message message = copy.message();
+        Delivery.Headers headers =
+                new Delivery.Headers(message.isPersistent(), message.priority(), message.expirationMs() != 0);
+        boolean isInquiry = delivery.properties().containsKey("JMS_Epona_Xid");
+        Violation.unless(
+                message.destination().equals(delivery.destination())
+                        && headers.equals(delivery.headers())
+                        && message.labels().equals(Labels.of(delivery.properties()))
+                        && (isInquiry || Arrays.equals(message.body().bytes(), delivery.body())),
+                "message has changed",
+                () -> "expected=" + copy + " got=" + delivery + " " + delivery.headers() + " " + delivery.properties()
+                        + " length=" + delivery.body().length);
+    }
+
+    /** Of what became ready in this step, the broker may have delivered some before it had the rest. */
+    private boolean precedes(Copy first, Copy second) {
+        boolean cameBefore = first.enteredStep == topology.step
+                && second.enteredStep == topology.step
+                && isSamePriority(first, second)
+                && !topology.unordered.contains(first);
+        return Copy.DELIVERY_ORDER.compare(first, second) < 0 && (first.readyStep < topology.step || cameBefore);
+    }
+
+    private static boolean isSamePriority(Copy first, Copy second) {
+        return first.message().priority() == second.message().priority();
+    }
+
+    /** A consumer that still has credit must have got all that it can. */
+    void checkNothingIsWithheld(Receiver consumer) {
+        for (Copy copy : consumer.source.copies) {
+            Violation.unless(
+                    copy.state != Copy.State.READY || verdict(consumer, copy) != Verdict.MUST,
+                    "message is not delivered",
+                    () -> copy + " to " + consumer + topology.describe(consumer.source.address));
+        }
+    }
+
+    /** A consumer with credit left must not have lost a message to one with a lower priority. */
+    void checkPriority(Receiver consumer, Copy delivered) {
+        Violation.unless(
+                delivered.holder.spec.priority() >= consumer.spec.priority()
+                        || delivered.message().labels().group() != null
+                        || verdict(consumer, delivered) != Verdict.MUST,
+                "consumer priority is ignored",
+                () -> delivered + " instead of " + consumer);
+    }
+
+    private Verdict verdict(Receiver consumer, Copy copy) {
+        Source source = consumer.source;
+        boolean isSelected = source.terms != null || consumer.spec.selector().selects(copy.message());
+        if (!isSelected || topology.policy(source.address).pauses("receivers")) {
+            return Verdict.NEVER;
+        }
+        Verdict exclusive = byExclusivity(consumer);
+        Verdict grouped = byGroup(consumer, copy);
+        return exclusive.compareTo(grouped) < 0 ? exclusive : grouped;
+    }
+
+    private static Verdict byExclusivity(Receiver consumer) {
+        Source source = consumer.source;
+        if (source.exclusivity == Source.Exclusivity.OFF) {
+            return Verdict.MUST;
+        }
+        boolean isOwned = source.owner != null && source.owner != consumer && !source.owner.isClosed;
+        List<Copy> elsewhere = source.copies.stream()
+                .filter(copy -> copy.isInFlight() && copy.holder != consumer)
+                .toList();
+        if (source.exclusivity == Source.Exclusivity.ON
+                && (isOwned || elsewhere.stream().anyMatch(copy -> isInOtherSession(copy, consumer)))) {
+            return Verdict.NEVER;
+        }
+        return source.consumers.size() == 1 && elsewhere.isEmpty() ? Verdict.MUST : Verdict.MAY;
+    }
+
+    private static boolean isInOtherSession(Copy copy, Receiver consumer) {
+        return copy.holder != null && !copy.holder.session().equals(consumer.session());
+    }
+
+    private static Verdict byGroup(Receiver consumer, Copy copy) {
+        Verdict verdict = Verdict.MUST;
+        if (copy.message().labels().group() == null) {
+            return verdict;
+        }
+        for (Copy other : consumer.source.copies) {
+            if (!other.sharesGroupWith(copy) || other.state == Copy.State.READY || other.state == Copy.State.DELAYED) {
+                continue;
+            }
+            boolean isAhead = Copy.DELIVERY_ORDER.compare(other, copy) < 0;
+            boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;
+            if (isInOtherSession(other, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
+                return Verdict.NEVER;
+            }
+            verdict = Verdict.MAY;
+        }
+        return verdict;
+    }
+}

@@ -1,0 +1,102 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Selector;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Replay, seek, and subscriptions that start in the past. */
+public final class History {
+    private final Topology topology;
+
+    History(Topology topology) {
+        this.topology = topology;
+    }
+
+    private List<Arrival> since(Address address, long fromMs) {
+        return topology.find(address).history.stream()
+                .filter(arrival -> !arrival.isCancelled && arrival.timeMs >= fromMs)
+                .sorted(Comparator.comparingLong(arrival -> arrival.order))
+                .toList();
+    }
+
+    /** Whether the log has had every message since a time. Of a topic, it need not store those that nobody keeps. */
+    public boolean wasLogged(Address address, long fromMs) {
+        return since(address, fromMs).stream().allMatch(arrival -> arrival.isLogged);
+    }
+
+    /** Whether the broker must still have the log since a time, so that it has no gap to report. */
+    public boolean isRetained(Address address, long fromMs) {
+        Destination destination = topology.find(address);
+        boolean isAll = destination.retainedFromOrder != Long.MAX_VALUE
+                && destination.history.stream().allMatch(arrival -> arrival.order >= destination.retainedFromOrder);
+        return fromMs <= ConsumerSpec.START ? isAll : isAll && fromMs > destination.retainedSinceMs;
+    }
+
+    public boolean hasRetention(Address address) {
+        Policy policy = topology.policy(address);
+        return policy.number("retentionMs") + policy.number("retentionBytes") > 0;
+    }
+
+    /** The broker may have dropped any of the history so far. */
+    public void forgetRetention() {
+        for (Destination destination : topology.destinations.values()) {
+            if (destination.retainedFromOrder != Long.MAX_VALUE) {
+                destination.retainedFromOrder = topology.lastOrder + 1;
+                destination.retainedSinceMs = topology.nowMs;
+            }
+        }
+    }
+
+    public List<Message> messages(Address address) {
+        return since(address, 0).stream().map(arrival -> arrival.message).toList();
+    }
+
+    /**
+     * @param toMs 0 for until now
+     * @return how many messages come again
+     */
+    public int replay(Address source, Address target, Selector selector, long fromMs, long toMs) {
+        List<Arrival> replayed = since(source, fromMs).stream()
+                .filter(arrival -> (toMs == 0 || arrival.timeMs < toMs) && selector.selects(arrival.message))
+                .toList();
+        for (Arrival arrival : replayed) {
+            topology.publish(new Arrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs), null);
+        }
+        return replayed.size();
+    }
+
+    private List<Arrival> lacking(Source subscription, long fromMs) {
+        Set<Arrival> present =
+                subscription.copies.stream().map(copy -> copy.arrival.original).collect(Collectors.toSet());
+        return since(subscription.address, fromMs).stream()
+                .filter(arrival -> subscription.terms.selector().selects(arrival.message) && !present.contains(arrival))
+                .toList();
+    }
+
+    /**
+     * Moves a subscription to a point in its topic's history.
+     *
+     * @param fromMs as in {@link ConsumerSpec}
+     * @param limit only so many of the newest messages come again: from the start, a broker has no more than it has retained
+     */
+    public void seek(Source subscription, long fromMs, long limit) {
+        if (fromMs == ConsumerSpec.NOW) {
+            subscription.clear();
+            return;
+        }
+        List<Arrival> lacking = lacking(subscription, fromMs);
+        if (lacking.isEmpty()) {
+            subscription.inDeliveryOrder().stream()
+                    .filter(copy -> copy.arrival.timeMs < fromMs && !copy.isWaiting())
+                    .forEach(Copy::remove);
+        }
+        lacking.stream()
+                .skip(Math.max(0, lacking.size() - limit))
+                .forEach(arrival -> topology.add(arrival.repeated(), subscription));
+    }
+}

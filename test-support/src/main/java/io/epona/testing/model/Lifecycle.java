@@ -1,0 +1,180 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Address;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** How a message comes back, becomes due, and leaves its queue without being consumed. */
+final class Lifecycle {
+    private static final int LONGEST_CHAIN = 16;
+
+    private final Topology topology;
+
+    Lifecycle(Topology topology) {
+        this.topology = topology;
+    }
+
+    /** Why a delivered message comes back. */
+    enum Return {
+        UNSEEN,
+        SEEN,
+        /** Its client is gone, and it was not its consumer's first message. */
+        PERHAPS_SEEN
+    }
+
+    void requeue(Copy copy, Return reason) {
+        if (copy.state == Copy.State.GONE) {
+            return;
+        }
+        long limit = maxDeliveries(copy.source.address);
+        boolean isFarFromLimit = limit == 0 || copy.deliveryCount == 0 || copy.deliveryCount + 1 < limit;
+        if (reason == Return.SEEN || reason == Return.PERHAPS_SEEN && isFarFromLimit) {
+            copy.deliveryCount++;
+        }
+        copy.release(Copy.State.READY);
+        copy.readyStep = topology.step;
+        Policy policy = topology.policy(copy.source.address);
+        if (copy.isExpired(topology.nowMs)) {
+            expire(copy);
+        } else if (reason == Return.SEEN && Topology.reaches(copy.deliveryCount, limit)) {
+            deadLetter(copy, policy.queueOf("deadLetterQueue"), "maxDeliveries");
+        } else if (copy.isSuperseded) {
+            copy.remove();
+        } else if (reason == Return.SEEN && policy.redeliveryDelayMs(copy.deliveryCount) > 0) {
+            copy.state = Copy.State.AWAITING_REDELIVERY;
+            copy.dueMs = topology.nowMs + policy.redeliveryDelayMs(copy.deliveryCount);
+        }
+    }
+
+    /** 0 for no limit. */
+    private long maxDeliveries(Address address) {
+        Policy policy = topology.policy(address);
+        if (address.equals(policy.queueOf("deadLetterQueue"))) {
+            return 0;
+        } else if (policy.hasAnyOf("maxDeliveries", "deadLetterQueue")) {
+            return policy.number("maxDeliveries");
+        }
+        boolean isDefault = !policy.pattern().containsKey("maxDeliveries");
+        boolean isExempt = policy.isPatternsDeadLetterQueue() || isDefault && isNamedForDeadLetters(address);
+        return isExempt ? 0 : policy.number("maxDeliveries");
+    }
+
+    private boolean isNamedForDeadLetters(Address queue) {
+        return topology.destinations.keySet().stream()
+                .map(topology::policy)
+                .anyMatch(policy ->
+                        queue.equals(policy.queueOf("deadLetterQueue")) || queue.equals(policy.queueOf("expiryQueue")));
+    }
+
+    private void expire(Copy copy) {
+        deadLetter(copy, topology.policy(copy.source.address).queueOf("expiryQueue"), "expired");
+    }
+
+    /** @param queue null to drop it */
+    private void deadLetter(Copy copy, Address queue, String cause) {
+        long dueMs = copy.isWaiting() && copy.dueMs > topology.nowMs ? copy.dueMs : 0;
+        copy.remove();
+        if (queue != null) {
+            Arrival moved = new Arrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
+            topology.unordered.addAll(topology.publish(moved, null));
+        }
+    }
+
+    /** Expires what is too old, and makes ready what is due; whether there was any. */
+    boolean applyClock(Source source) {
+        boolean isChanged = false;
+        for (Copy copy : List.copyOf(source.copies)) {
+            if (!copy.isInFlight() && copy.isExpired(topology.nowMs)) {
+                expire(copy);
+                isChanged = true;
+            } else if (copy.isWaiting() && copy.dueMs <= topology.nowMs) {
+                copy.state = Copy.State.READY;
+                copy.readyStep = topology.step;
+                isChanged = true;
+            }
+        }
+        return isChanged;
+    }
+
+    /** Removes all but the newest value of each key, and marks those that are in flight. */
+    void replaceValues(Source source) {
+        if (source.size() < 2) {
+            return;
+        }
+        Set<List<Object>> keys = new HashSet<>();
+        List<Copy> newestFirst = source.copies.stream()
+                .filter(copy -> copy.message().labels().key() != null && copy.state != Copy.State.DELAYED)
+                .filter(copy -> topology.hasLastValueKey(copy.message().destination()))
+                .sorted(Copy.ARRIVAL_ORDER.reversed())
+                .toList();
+        for (Copy copy : newestFirst) {
+            if (keys.add(List.of(
+                    copy.message().destination(), copy.message().labels().key()))) {
+                continue;
+            } else if (copy.isInFlight()) {
+                copy.isSuperseded = true;
+            } else {
+                copy.remove();
+            }
+        }
+    }
+
+    /** Applies the limits that remove the oldest ready messages; whether any went. */
+    boolean evict(Source source) {
+        Map<Address, List<Copy>> readyByOrigin = new LinkedHashMap<>();
+        for (Copy copy : source.copies) {
+            if (copy.state == Copy.State.READY) {
+                readyByOrigin
+                        .computeIfAbsent(copy.message().destination(), origin -> new ArrayList<>())
+                        .add(copy);
+            }
+        }
+        int before = source.size();
+        readyByOrigin.forEach((origin, ready) -> evict(topology.policy(origin), ready));
+        return source.size() != before;
+    }
+
+    private void evict(Policy policy, List<Copy> ready) {
+        boolean isMoving = "deadLetter".equals(policy.text("atLimit"));
+        if (!policy.hasLimit() || !policy.evicts() || isMoving && !canMove(policy)) {
+            return;
+        }
+        ready.sort(Copy.ARRIVAL_ORDER);
+        while (!ready.isEmpty() && isOverLimit(policy, ready)) {
+            deadLetter(ready.remove(0), isMoving ? policy.queueOf("deadLetterQueue") : null, "limit");
+        }
+    }
+
+    private boolean canMove(Policy policy) {
+        return movesAtLimit(policy) && !isOnCycle(policy) && !topology.isDiskFull;
+    }
+
+    private boolean isOverLimit(Policy policy, List<Copy> ready) {
+        return Topology.reaches(ready.size() - 1, policy.number("maxMessages"))
+                || ready.size() > 1 && Topology.reaches(Topology.bytesOf(ready), policy.number("maxBytes"))
+                || Topology.reaches(topology.nowMs - ready.get(0).arrivalMs, policy.number("maxAgeMs"));
+    }
+
+    private static boolean movesAtLimit(Policy policy) {
+        boolean isOwn = policy.hasAnyOf("atLimit", "deadLetterQueue", "maxMessages", "maxBytes", "maxAgeMs");
+        return policy.hasLimit()
+                && "deadLetter".equals(policy.text("atLimit"))
+                && policy.queueOf("deadLetterQueue") != null
+                && (isOwn || !policy.isPatternsDeadLetterQueue());
+    }
+
+    private boolean isOnCycle(Policy start) {
+        Policy policy = start;
+        for (int length = 0; movesAtLimit(policy); length++) {
+            policy = topology.policy(policy.queueOf("deadLetterQueue"));
+            if (policy.address().equals(start.address()) || length == LONGEST_CHAIN) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

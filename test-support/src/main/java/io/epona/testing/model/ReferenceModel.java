@@ -1,0 +1,324 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.DestinationState;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The state that a correct broker has after the operations so far.
+ *
+ * <p>An operation is applied to the broker and to the model. Then {@link #settle} does what a broker does by itself, and checks
+ * the deliveries that were observed. The model decides everything except what the manual leaves open: which consumer gets a
+ * message, and in which order messages arrive that the broker moves at the same time. Both are observed.
+ */
+public final class ReferenceModel {
+    private final BrokerSetup setup;
+    private final Topology topology;
+    private final Lifecycle lifecycle;
+    private final DispatchRules dispatch;
+    private final Consumers consumers;
+    private final Transactions transactions;
+    private final Schedules schedules;
+    private final long[] connections = new long[SessionId.CLIENTS];
+    private long lastConnection;
+
+    public ReferenceModel(BrokerSetup setup, long nowMs) {
+        this.setup = setup;
+        topology = new Topology(setup);
+        topology.nowMs = nowMs;
+        lifecycle = new Lifecycle(topology);
+        dispatch = new DispatchRules(topology);
+        consumers = new Consumers(topology, lifecycle);
+        transactions = new Transactions(topology, lifecycle);
+        schedules = new Schedules(topology);
+        Arrays.setAll(connections, client -> ++lastConnection);
+    }
+
+    public Topology topology() {
+        return topology;
+    }
+
+    public Consumers consumers() {
+        return consumers;
+    }
+
+    public Transactions transactions() {
+        return transactions;
+    }
+
+    public Schedules schedules() {
+        return schedules;
+    }
+
+    public Sweeps sweeps() {
+        return new Sweeps(topology);
+    }
+
+    public History history() {
+        return new History(topology);
+    }
+
+    public void setClock(long nowMs) {
+        topology.nowMs = nowMs;
+    }
+
+    private Sender sender(SessionId session) {
+        return new Sender(session.client(), connections[session.client()]);
+    }
+
+    /** Whether a send outside of a transaction is accepted. Its destination is created in any case. */
+    public boolean accepts(Message message) {
+        return topology.use(message.destination()) != null && !topology.isClosed(message.destination());
+    }
+
+    public void publish(SessionId session, Message message) {
+        topology.publish(Arrival.of(message), sender(session));
+    }
+
+    public Receiver open(ConsumerSpec spec) {
+        return consumers.open(spec, sender(spec.session()));
+    }
+
+    public void commit(SessionId session, List<Copy> consumed) {
+        transactions.commit(session, consumed, sender(session));
+    }
+
+    public void prepare(String branch, SessionId session, List<Copy> consumed) {
+        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && session.client() == Transactions.CHECKED_CLIENT;
+        transactions.prepare(branch, session, consumed, sender(session), isChecked);
+    }
+
+    public void createTemporary(int client, Address address) {
+        topology.create(address).owner = client;
+    }
+
+    /** The consumers that end with a destination. */
+    public List<Receiver> consumersOf(Address address) {
+        return consumers.all().stream()
+                .filter(consumer -> consumer.source.address.equals(address))
+                .toList();
+    }
+
+    /** Deletes a destination. Clients that consumed from it lose their connection, and resume. */
+    public void delete(Address address) {
+        Set<Integer> disconnected = new TreeSet<>();
+        for (Receiver consumer : consumersOf(address)) {
+            if (!consumer.isClosed) {
+                disconnected.add(consumer.session().client());
+            }
+            consumers.close(consumer, List.of());
+            consumer.held().forEach(consumers::giveBack);
+        }
+        topology.delete(address);
+        disconnected.forEach(this::resume);
+    }
+
+    /** A client has lost its socket, and is back in time. */
+    public void resume(int client) {
+        consumers.ofClient(client).forEach(consumer -> consumer.credit = 0);
+        transactions.resend(client);
+    }
+
+    /** A client is gone for good, and another one takes its number. */
+    public void replaceClient(int client) {
+        consumers.ofClient(client).forEach(consumers::giveUp);
+        transactions.abandon(client);
+        topology.destinations().stream()
+                .filter(destination -> destination.owner == client)
+                .forEach(destination -> topology.delete(destination.address));
+        connections[client] = ++lastConnection;
+    }
+
+    /**
+     * The broker restarts. What lost clients held is requeued with its delivery count unchanged.
+     *
+     * @return the deliveries whose messages were superseded, and are gone now
+     */
+    public List<Delivery> restart(Set<Integer> lostClients) {
+        List<Delivery> gone = consumers.all().stream()
+                .filter(consumer -> !lostClients.contains(consumer.session().client()))
+                .flatMap(consumer -> consumer.held.stream())
+                .filter(copy -> copy.isSuperseded && !copy.isVolatile())
+                .map(Copy::delivery)
+                .toList();
+        for (Source source : topology.sources()) {
+            List.copyOf(source.copies).stream()
+                    .filter(copy -> copy.isVolatile() || copy.isSuperseded)
+                    .forEach(Copy::remove);
+            source.owner = null;
+        }
+        for (int client : lostClients) {
+            consumers.ofClient(client).forEach(consumer -> consumer.held().forEach(consumers::giveBack));
+            replaceClient(client);
+        }
+        topology.sources().forEach(consumers::updateExclusivity);
+        transactions.onRestart();
+        IntStream.range(0, SessionId.CLIENTS).forEach(this::resume);
+        return gone;
+    }
+
+    /** Whether any message has had to wait. */
+    public boolean hasDueTimes() {
+        return topology.sources().stream()
+                .flatMap(source -> source.copies.stream())
+                .anyMatch(copy -> copy.dueMs != 0);
+    }
+
+    /** Whether a restart loses anything. */
+    public boolean hasVolatileState() {
+        return topology.sources().stream()
+                .anyMatch(source -> !source.isDurable()
+                        || source.copies.stream().anyMatch(copy -> copy.isVolatile() || copy.isSuperseded));
+    }
+
+    /** Whether one message can make another leave its queue, or keep it out, or a volatile one can be dead-lettered. */
+    public boolean hasInterference() {
+        return topology.policy(Address.queue("")).hasLimit()
+                || topology.destinations.keySet().stream().anyMatch(topology::isRestricted)
+                || topology.sources().stream()
+                        .flatMap(source -> source.copies.stream())
+                        .anyMatch(copy -> copy.isVolatile() && copy.message().expirationMs() != 0);
+    }
+
+    /**
+     * Does what the broker does by itself, and checks what it has delivered meanwhile.
+     *
+     * @param browser lists a queue of the broker
+     * @param isComplete false if a crash has cut the deliveries short
+     */
+    public void settle(List<Delivery> deliveries, Function<Address, List<Delivery>> browser, boolean isComplete) {
+        Map<Source, Long> credited = consumers.all().stream()
+                .filter(consumer -> consumer.credit > 0)
+                .collect(Collectors.groupingBy(Receiver::source, Collectors.counting()));
+        List<Delivery> unexplained = new ArrayList<>(deliveries);
+        List<Copy> delivered = new ArrayList<>();
+        // A value replaces its predecessor as it arrives, even if it has expired by then.
+        adoptOrder(browser);
+        topology.sources().forEach(lifecycle::replaceValues);
+        boolean isChanged = true;
+        while (isChanged) {
+            List<Source> sources = topology.sources();
+            sources.removeIf(source -> source.copies.isEmpty());
+            isChanged = anyOf(sources, lifecycle::applyClock) || schedules.fire() | transactions.ask();
+            if (!isChanged) {
+                adoptOrder(browser);
+                sources.forEach(lifecycle::replaceValues);
+                isChanged = unexplained.removeIf(delivery -> explain(delivery, credited, delivered)) | schedules.fire()
+                        || anyOf(sources, lifecycle::evict);
+            }
+        }
+        if (!unexplained.isEmpty()) {
+            Receiver consumer = consumers.get(unexplained.get(0).consumer());
+            throw new Violation(
+                    "delivered message is not ready there",
+                    unexplained + (consumer == null ? "" : topology.describe(consumer.source.address)));
+        }
+        if (isComplete) {
+            checkConsumersWithCredit(delivered);
+        }
+        topology.unordered.clear();
+        topology.step++;
+    }
+
+    private static boolean anyOf(List<Source> sources, Predicate<Source> action) {
+        boolean isAny = false;
+        for (Source source : sources) {
+            isAny |= action.test(source);
+        }
+        return isAny;
+    }
+
+    private boolean explain(Delivery delivery, Map<Source, Long> credited, List<Copy> delivered) {
+        Receiver consumer = consumers.get(delivery.consumer());
+        Copy copy = consumer == null ? null : DispatchRules.find(consumer, delivery);
+        if (copy != null) {
+            dispatch.deliver(consumer, copy, delivery, credited.getOrDefault(consumer.source, 0L) == 1);
+            delivered.add(copy);
+        }
+        return copy != null;
+    }
+
+    private void checkConsumersWithCredit(List<Copy> delivered) {
+        Map<Source, List<Copy>> bySource = delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
+        for (Receiver consumer : consumers.all()) {
+            if (consumer.credit > 0) {
+                dispatch.checkNothingIsWithheld(consumer);
+                bySource.getOrDefault(consumer.source, List.of())
+                        .forEach(copy -> dispatch.checkPriority(consumer, copy));
+            }
+        }
+    }
+
+    /**
+     * Puts the messages that the broker has added to a queue in this step into the order that it has chosen. Those that a browser
+     * does not see any more were evicted or replaced, so they came first.
+     */
+    private void adoptOrder(Function<Address, List<Delivery>> browser) {
+        Map<Source, List<Copy>> byQueue = new LinkedHashMap<>();
+        topology.unordered.stream()
+                .filter(copy -> copy.source.terms == null && copy.state != Copy.State.GONE)
+                .forEach(copy -> byQueue.computeIfAbsent(copy.source, queue -> new ArrayList<>())
+                        .add(copy));
+        byQueue.forEach((queue, copies) -> {
+            if (copies.size() > 1) {
+                adoptOrder(copies, browser.apply(queue.address));
+            }
+        });
+    }
+
+    private static void adoptOrder(List<Copy> copies, List<Delivery> browsed) {
+        Deque<Long> orders =
+                copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
+        Map<String, List<Copy>> byId = copies.stream()
+                .collect(Collectors.groupingBy(copy -> copy.message().id()));
+        Set<Copy> unseen = new LinkedHashSet<>(copies);
+        for (Delivery seen : browsed.stream()
+                .sorted(Comparator.comparingLong(Delivery::tag).reversed())
+                .toList()) {
+            byId.getOrDefault(seen.id(), List.of()).stream()
+                    .filter(copy -> copy.matches(seen) && unseen.remove(copy))
+                    .findFirst()
+                    .ifPresent(copy -> copy.order = orders.removeLast());
+        }
+        unseen.forEach(copy -> copy.order = orders.removeFirst());
+        copies.forEach(copy -> copy.arrival.order = copy.order);
+    }
+
+    /** Compares what the broker lists with the model. */
+    public void checkDestinations(Map<Address, DestinationState> listed) {
+        Set<Address> expected = new LinkedHashSet<>(topology.destinations.keySet());
+        expected.removeIf(Address::isTemporary);
+        Violation.unless(
+                expected.equals(listed.keySet()),
+                "other destinations exist",
+                () -> "expected=" + expected + " got=" + listed.keySet());
+        for (Address address : expected) {
+            DestinationState state = Topology.stateOf(topology.sourcesOf(address), topology.find(address).properties);
+            DestinationState got = listed.get(address);
+            Violation.unless(
+                    state.equals(got),
+                    got.messages() < state.messages() ? "messages are missing" : "destination differs",
+                    () -> address + " expected=" + state + " got=" + got + topology.describe(address));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.ScheduleSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The schedules, and when each is due next. */
+public final class Schedules {
+    private final Topology topology;
+    private final Map<ScheduleSpec, Long> nextDueMs = new LinkedHashMap<>();
+
+    Schedules(Topology topology) {
+        this.topology = topology;
+    }
+
+    public List<ScheduleSpec> all() {
+        return List.copyOf(nextDueMs.keySet());
+    }
+
+    public void add(ScheduleSpec schedule) {
+        nextDueMs.put(schedule, (topology.nowMs / ScheduleSpec.PERIOD_MS + 1) * ScheduleSpec.PERIOD_MS);
+    }
+
+    public void remove(ScheduleSpec schedule) {
+        nextDueMs.remove(schedule);
+    }
+
+    /** Sends one message for each schedule that is due, unless its destination keeps it out; whether there was any. */
+    boolean fire() {
+        boolean hasFired = false;
+        if (topology.isDiskFull) {
+            return false;
+        }
+        for (Map.Entry<ScheduleSpec, Long> entry : nextDueMs.entrySet()) {
+            ScheduleSpec schedule = entry.getKey();
+            Address destination = schedule.destination();
+            long dueMs = entry.getValue();
+            if (dueMs <= topology.nowMs && topology.use(destination) != null && !topology.isClosed(destination)) {
+                Message message = new Message(
+                        schedule.name() + "@" + dueMs,
+                        destination,
+                        true,
+                        Message.DEFAULT_PRIORITY,
+                        0,
+                        0,
+                        schedule.labels(),
+                        schedule.body());
+                topology.unordered.addAll(topology.publish(Arrival.of(message), null));
+                entry.setValue(dueMs + ScheduleSpec.PERIOD_MS);
+                hasFired = true;
+            }
+        }
+        return hasFired;
+    }
+}

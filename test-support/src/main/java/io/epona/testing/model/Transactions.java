@@ -1,0 +1,196 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Body;
+import io.epona.testing.driver.Decision;
+import io.epona.testing.driver.Labels;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Local transactions and XA branches. */
+public final class Transactions {
+    /** The queue in which the broker asks about checked transactions. */
+    public static final Address INQUIRIES = Address.queue("CHECK.model");
+
+    /** With checked transactions, the broker asks about this client's branches as soon as they are prepared. */
+    public static final int CHECKED_CLIENT = 3;
+
+    private static final Map<String, String> INQUIRY_PROPERTIES = Map.of(
+            "maxDeliveries", "0",
+            "redeliveryDelayMs", "5000",
+            "redeliveryBackoff", "2",
+            "maxRedeliveryDelayMs", "3600000");
+
+    private final Topology topology;
+    private final Lifecycle lifecycle;
+    private final Map<SessionId, List<Send>> open = new LinkedHashMap<>();
+    private final Map<String, Branch> prepared = new LinkedHashMap<>();
+    private final Set<String> uncommittable = new HashSet<>();
+    private final List<String> unasked = new ArrayList<>();
+
+    /** @param target the incarnation that it was sent to; null if there was none */
+    private record Send(Message message, Destination target) {}
+
+    private record Branch(Sender sender, List<Message> sent, List<Copy> consumed, boolean isChecked) {}
+
+    Transactions(Topology topology, Lifecycle lifecycle) {
+        this.topology = topology;
+        this.lifecycle = lifecycle;
+    }
+
+    public void send(SessionId session, Message message) {
+        sends(session).add(new Send(message, topology.use(message.destination())));
+    }
+
+    private List<Send> sends(SessionId session) {
+        return open.computeIfAbsent(session, key -> new ArrayList<>());
+    }
+
+    /** What the session's transaction has sent. */
+    public List<Message> pending(SessionId session) {
+        return sends(session).stream().map(Send::message).toList();
+    }
+
+    /** A client that resumes sends its open transactions again, to the destinations that exist now. */
+    void resend(int client) {
+        open.forEach((session, sends) -> sends.replaceAll(send -> session.client() == client
+                ? new Send(send.message(), topology.use(send.message().destination()))
+                : send));
+    }
+
+    void abandon(int client) {
+        open.keySet().removeIf(session -> session.client() == client);
+    }
+
+    /** Whether a destination that it has sent to is missing, or was deleted since. */
+    public boolean isDoomed(SessionId session) {
+        return sends(session).stream()
+                .anyMatch(send -> send.target() == null || topology.find(send.target().address) != send.target());
+    }
+
+    /** Whether a destination that it has sent to is paused or full. */
+    public boolean isBlocked(SessionId session, List<Copy> consumed) {
+        Set<Source> sources = consumed.stream().map(copy -> copy.source).collect(Collectors.toSet());
+        return pending(session).stream()
+                .map(Message::destination)
+                .distinct()
+                .anyMatch(destination -> topology.isClosed(destination, sources));
+    }
+
+    void commit(SessionId session, List<Copy> consumed, Sender sender) {
+        apply(new Branch(sender, pending(session), consumed, false));
+        sends(session).clear();
+    }
+
+    private void apply(Branch branch) {
+        for (Message message : branch.sent()) {
+            if (topology.isUsable(message.destination())) {
+                topology.publish(Arrival.of(message), branch.sender());
+            }
+        }
+        branch.consumed().forEach(Copy::remove);
+    }
+
+    /** Drops what the transaction has sent, and requeues what the application has seen. */
+    public void rollBack(SessionId session, List<Copy> seen) {
+        sends(session).clear();
+        seen.forEach(copy -> lifecycle.requeue(copy, Lifecycle.Return.SEEN));
+    }
+
+    void prepare(String id, SessionId session, List<Copy> consumed, Sender sender, boolean isChecked) {
+        prepared.put(id, new Branch(sender, pending(session), consumed, isChecked));
+        sends(session).clear();
+        consumed.forEach(copy -> copy.release(Copy.State.LOCKED));
+        if (isChecked) {
+            unasked.add(id);
+        }
+    }
+
+    /** Sends the next inquiry about a checked transaction; whether there was one. */
+    boolean ask() {
+        if (unasked.isEmpty()) {
+            return false;
+        } else if (topology.find(INQUIRIES) == null) {
+            topology.setProperties(INQUIRIES, INQUIRY_PROPERTIES);
+        }
+        if (topology.isClosed(INQUIRIES)) {
+            return false;
+        }
+        String id = unasked.remove(0);
+        Message inquiry = new Message(id, INQUIRIES, true, Message.DEFAULT_PRIORITY, 0, 0, Labels.NONE, new Body(0, 0));
+        topology.unordered.addAll(topology.publish(Arrival.of(inquiry), null));
+        return true;
+    }
+
+    public List<String> prepared() {
+        return List.copyOf(prepared.keySet());
+    }
+
+    /** The decisions whose result the manual fixes. */
+    public List<Decision> decisionsFor(String id) {
+        if (uncommittable.contains(id)) {
+            return List.of(Decision.ROLLBACK, Decision.OPERATOR_ROLLBACK);
+        }
+        return Stream.of(Decision.values())
+                .filter(decision -> decision != Decision.DEAD_LETTER || canDeadLetter(prepared.get(id)))
+                .toList();
+    }
+
+    private boolean canDeadLetter(Branch branch) {
+        return branch.isChecked()
+                && branch.consumed().isEmpty()
+                && branch.sent().stream().allMatch(message -> deadLetterQueueOf(message) != null);
+    }
+
+    private Address deadLetterQueueOf(Message message) {
+        return topology.policy(message.destination()).queueOf("deadLetterQueue");
+    }
+
+    public boolean hasConsumed(String id) {
+        return !prepared.get(id).consumed().isEmpty();
+    }
+
+    /** What the branch has sent. */
+    public List<Message> sent(String id) {
+        return prepared.get(id).sent();
+    }
+
+    public void decide(String id, Decision decision) {
+        Branch branch = prepared.remove(id);
+        unasked.remove(id);
+        switch (decision) {
+            case COMMIT, OPERATOR_COMMIT -> apply(branch);
+            case DEAD_LETTER -> branch.sent().forEach(this::deadLetter);
+            default -> branch.consumed().forEach(copy -> lifecycle.requeue(copy, Lifecycle.Return.SEEN));
+        }
+    }
+
+    private void deadLetter(Message message) {
+        Message moved = message.movedTo(deadLetterQueueOf(message), 0);
+        topology.publish(new Arrival(moved, "undecided", false, message.deliveryTimeMs()), null);
+    }
+
+    /** Whether a prepared branch will send to the destination. */
+    public boolean isPreparedFor(Address destination) {
+        return prepared.values().stream()
+                .flatMap(branch -> branch.sent().stream())
+                .anyMatch(message -> message.destination().equals(destination));
+    }
+
+    /** A prepared branch may or may not keep its non-persistent messages over a restart. */
+    void onRestart() {
+        prepared.forEach((id, branch) -> {
+            if (branch.sent().stream().anyMatch(message -> !message.isPersistent())) {
+                uncommittable.add(id);
+            }
+        });
+    }
+}

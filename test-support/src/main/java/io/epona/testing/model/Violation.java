@@ -1,0 +1,19 @@
+package io.epona.testing.model;
+
+import java.util.function.Supplier;
+
+/** The broker has not done what the model predicts. */
+public final class Violation extends AssertionError {
+    private static final long serialVersionUID = 1;
+
+    /** @param rule constant text, by which failures of the same kind are recognised */
+    public Violation(String rule, String details) {
+        super(rule + ": " + details);
+    }
+
+    public static void unless(boolean holds, String rule, Supplier<String> details) {
+        if (!holds) {
+            throw new Violation(rule, details.get());
+        }
+    }
+}

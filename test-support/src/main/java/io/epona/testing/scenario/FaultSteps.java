@@ -1,0 +1,142 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Restart;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.Copy;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Time, crashes, lost clients and a full disk. */
+final class FaultSteps {
+    private static final int FULL_DISK_STEPS = 8;
+
+    private FaultSteps() {}
+
+    static void setClock(Run run, long nowMs) {
+        run.note("set the clock to " + nowMs);
+        run.faults.setClock(nowMs);
+    }
+
+    /** A minute at most, so that a schedule is due once. */
+    static void passTime(Run run) {
+        passTime(run, run.pick(List.of(1, 1, 2, 3, 7, 30, 60)));
+    }
+
+    static void passTime(Run run, int seconds) {
+        long nowMs = (run.faults.nowMs() / 1_000 + seconds) * 1_000;
+        run.ticksMs.add(nowMs);
+        run.crashable(false, () -> {
+            setClock(run, nowMs);
+            return null;
+        });
+        run.model.setClock(nowMs);
+    }
+
+    /** The clock is wrong for a while, perhaps through a restart. Nothing may happen twice, or be lost, because of that. */
+    static void setClockBack(Run run) {
+        long nowMs = run.faults.nowMs();
+        setClock(run, nowMs - run.pick(List.of(1_000L, 90_000L, 86_400_000L)));
+        // A broker that starts with this clock would have messages wait again that were due.
+        boolean isRestarted = run.has(Feature.RESTARTS) && run.oneIn(2) && run.mayDrift() && !run.model.hasDueTimes();
+        if (isRestarted) {
+            run.note("restart");
+            run.faults.restart(Restart.KILL, Set.of());
+            run.onRestart(Set.of());
+        }
+        setClock(run, nowMs + (isRestarted ? 10 : 0));
+    }
+
+    static void restart(Run run) {
+        Set<Integer> lost = new TreeSet<>();
+        // A real broker would wait for them for the whole grace period.
+        if (run.has(Feature.CLIENT_FAILURES) && run.has(Feature.VIRTUAL_TIME)) {
+            IntStream.range(0, SessionId.CLIENTS).filter(client -> run.oneIn(4)).forEach(lost::add);
+        }
+        restart(run, run.pick(List.of(Restart.values())), lost);
+    }
+
+    static void restart(Run run, Restart how, Set<Integer> lostClients) {
+        if (run.mayDrift()) {
+            run.note("restart " + how + (lostClients.isEmpty() ? "" : " without clients " + lostClients));
+            run.faults.restart(how, lostClients);
+            run.onRestart(lostClients);
+        }
+    }
+
+    static void dropSocket(Run run) {
+        int client = run.random.nextInt(SessionId.CLIENTS);
+        run.note("drop the socket of client " + client);
+        run.faults.dropSocket(client);
+        run.model.resume(client);
+    }
+
+    static void loseClient(Run run) {
+        int client = run.random.nextInt(SessionId.CLIENTS);
+        run.note("lose client " + client);
+        run.faults.loseClient(client);
+        run.model.replaceClient(client);
+    }
+
+    /** While the disk is full, sends may be rejected, and consumers go on. */
+    static void fillDisk(Run run) {
+        run.note("fill the disk");
+        run.model.history().forgetRetention();
+        if (run.faults.setDiskFull(true)) {
+            run.topology.setDiskFull(true);
+            for (int i = 0; i < FULL_DISK_STEPS; i++) {
+                stepOnFullDisk(run);
+                run.verify();
+            }
+        }
+        run.note("free the disk");
+        run.faults.setDiskFull(false);
+        run.topology.setDiskFull(false);
+        run.model.history().forgetRetention();
+    }
+
+    private static void stepOnFullDisk(Run run) {
+        switch (run.random.nextInt(7)) {
+            case 0, 1 -> sendOnFullDisk(run);
+            case 2, 3 -> ConsumerSteps.receive(run);
+            case 4, 5 -> acknowledge(run);
+            default -> restartOnFullDisk(run);
+        }
+    }
+
+    /** A transaction that is sent again to a full disk would fail. */
+    private static void restartOnFullDisk(Run run) {
+        if (run.sessions().stream()
+                .allMatch(each -> run.model.transactions().pending(each).isEmpty())) {
+            restart(run, Restart.KILL, Set.of());
+        }
+    }
+
+    private static void sendOnFullDisk(Run run) {
+        Address queue = run.existing(address -> !address.isTopic() && !run.topology.isClosed(address));
+        if (queue != null) {
+            SessionId session = ProducerSteps.plainSession(run);
+            Message message =
+                    run.messages.next(run.random, queue, 1, run.faults.nowMs()).asPersistent();
+            run.note("send " + session + " " + message);
+            if (run.clients.send(session, List.of(message)).get(0).isAccepted()) {
+                run.model.publish(session, message);
+            }
+        }
+    }
+
+    private static void acknowledge(Run run) {
+        SessionId session = SettlementSteps.busySession(
+                run, each -> run.model.transactions().pending(each).isEmpty());
+        if (session != null) {
+            List<Copy> consumed = SettlementSteps.seen(run, session);
+            run.note("commit " + session + " " + Run.shortened(Run.deliveries(consumed)));
+            run.expect(true, run.clients.commit(session, Run.deliveries(consumed)));
+            run.model.commit(session, consumed);
+        }
+    }
+}

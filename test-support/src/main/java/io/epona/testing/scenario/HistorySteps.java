@@ -1,0 +1,136 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.History;
+import io.epona.testing.model.Source;
+import io.epona.testing.model.Topology;
+import io.epona.testing.model.Violation;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Reads the past. Without retention the broker may report a gap, but what it delivers must be exact. */
+final class HistorySteps {
+    /** So that replays of replays do not grow without bound. */
+    private static final int MAX_HISTORY = 300;
+
+    private HistorySteps() {}
+
+    private static boolean isReadable(Run run, Address source, long fromMs) {
+        History history = run.model.history();
+        return !source.isPattern()
+                && history.wasLogged(source, fromMs)
+                && history.messages(source).size() < MAX_HISTORY
+                && (!source.isTopic() || history.hasRetention(source));
+    }
+
+    /** Whether the request took effect; it must have, if all of the history is retained. */
+    private static boolean isDone(Run run, Address source, long fromMs, Result result) {
+        boolean mayBeGap = !run.model.history().isRetained(source, fromMs);
+        run.expect(result.isAccepted() || !mayBeGap, result);
+        return result.isAccepted();
+    }
+
+    static void replay(Run run) {
+        long fromMs = run.pick(run.ticksMs);
+        Address source = run.existing(address -> isReadable(run, address, fromMs));
+        // A replay is done in parts, between which limits and last values take effect.
+        Address target = run.existing(address ->
+                !address.isTopic() && (!run.topology.isRestricted(address) || source != null && isShort(run, source)));
+        if (source == null || target == null) {
+            return;
+        }
+        Long laterMs = run.pick(run.ticksMs.stream().filter(tickMs -> tickMs > fromMs));
+        long toMs = laterMs == null || run.oneIn(2) ? 0 : laterMs;
+        Selector selector = run.selector();
+        run.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
+        Supplier<Result> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
+        Result result = run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
+        if (isDone(run, source, fromMs, result)) {
+            run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), result);
+        }
+    }
+
+    private static boolean isShort(Run run, Address source) {
+        return run.model.history().messages(source).size() <= 1;
+    }
+
+    private static long point(Run run) {
+        return run.oneIn(2) ? ConsumerSpec.START : run.pick(run.ticksMs);
+    }
+
+    /** How many messages the broker has added to the subscriptions of a topic, beyond those that the model has. */
+    private static long added(Run run, Address topic) {
+        return run.admin.destinations().get(topic).messages()
+                - Topology.stateOf(run.topology.sourcesOf(topic), Map.of()).messages();
+    }
+
+    /** Limits and last values would remove messages before {@link #added} has counted them. */
+    private static boolean isCountable(Run run, Address topic) {
+        return !run.topology.isRestricted(topic);
+    }
+
+    private static void catchUp(Run run, Source subscription, long fromMs) {
+        boolean isExact =
+                fromMs != ConsumerSpec.START || run.model.history().isRetained(subscription.address(), fromMs);
+        run.model.history().seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(run, subscription.address()));
+    }
+
+    static void seek(Run run) {
+        long fromMs = run.oneIn(5) ? ConsumerSpec.NOW : point(run);
+        Source subscription = ConsumerSteps.durableSubscription(
+                run,
+                source -> fromMs == ConsumerSpec.NOW
+                        || isReadable(run, source.address(), fromMs) && isCountable(run, source.address()));
+        if (subscription == null) {
+            return;
+        }
+        ConsumerSpec terms = subscription.terms();
+        run.note("seek " + subscription + " fromMs=" + fromMs);
+        Supplier<Result> call =
+                () -> run.admin.seek(SessionId.clientId(terms.session().client()), terms.subscription(), fromMs);
+        if (!subscription.isIdle()) {
+            run.expect(false, call.get());
+            return;
+        }
+        // A seek backwards that is repeated after it has taken effect is one forwards.
+        boolean isRepeatable = fromMs == ConsumerSpec.START
+                && run.model.history().isRetained(subscription.address(), fromMs)
+                && !run.model.hasVolatileState();
+        Result result = isRepeatable ? run.crashable(false, call) : call.get();
+        if (fromMs <= ConsumerSpec.START) {
+            run.expect(true, result);
+        }
+        if (isDone(run, subscription.address(), fromMs, result)) {
+            catchUp(run, subscription, fromMs);
+        }
+    }
+
+    static void subscribe(Run run) {
+        long fromMs = point(run);
+        Address topic = run.existing(
+                address -> address.isTopic() && isReadable(run, address, fromMs) && isCountable(run, address));
+        if (topic == null) {
+            return;
+        }
+        ConsumerSpec spec = ConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs);
+        run.note("open " + spec);
+        if (isDone(run, topic, fromMs, run.clients.open(spec))) {
+            catchUp(run, run.model.open(spec).source(), fromMs);
+        }
+    }
+
+    static void search(Run run) {
+        Address destination = run.existing(address -> run.model.history().isRetained(address, 0));
+        Message message =
+                destination == null ? null : run.pick(run.model.history().messages(destination));
+        if (message != null && message.id().startsWith("m")) {
+            run.note("search " + message);
+            Violation.unless(run.admin.isStored(message), "retained message is not found", message::toString);
+        }
+    }
+}

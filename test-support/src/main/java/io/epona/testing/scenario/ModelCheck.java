@@ -1,0 +1,133 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs seeds against a broker and the reference model. A failure names its seed and the fewest operations found to cause it. */
+public final class ModelCheck {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ModelCheck.class);
+
+    private final Function<BrokerSetup, Driver> drivers;
+    private final Set<Feature> supported;
+    private final int operationCount;
+    private final int shrinkRuns;
+
+    /**
+     * @param drivers starts a broker with an empty store
+     * @param supported the features that the driver has
+     * @param shrinkRuns how many runs may be spent on shortening one that fails
+     */
+    public ModelCheck(
+            Function<BrokerSetup, Driver> drivers, Set<Feature> supported, int operationCount, int shrinkRuns) {
+        this.drivers = drivers;
+        this.supported = supported;
+        this.operationCount = operationCount;
+        this.shrinkRuns = shrinkRuns;
+    }
+
+    /** @param cause null if the run has passed */
+    private record Outcome(List<String> trace, int doneCount, Throwable cause) {
+        /** What failures have in common that are likely to be the same. */
+        String kind() {
+            return cause == null
+                    ? ""
+                    : cause.getClass() + String.valueOf(cause.getMessage()).replaceAll("(?s)[:=].*", "");
+        }
+    }
+
+    /**
+     * Runs the seeds from 1 on; or the one that the system property {@code epona.seed} names; or, with {@code epona.minutes},
+     * fresh ones for so long.
+     */
+    public void runSeeds(int count) {
+        Long single = Long.getLong("epona.seed");
+        long minutes = Long.getLong("epona.minutes", 0);
+        if (single != null) {
+            run(single);
+        } else if (minutes == 0) {
+            LongStream.rangeClosed(1, count).forEach(this::run);
+        } else {
+            long first = new Random().nextLong(Long.MAX_VALUE / 2);
+            long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);
+            long seed = first;
+            while (System.nanoTime() - endNs < 0) {
+                run(seed++);
+            }
+            LOGGER.warn("fresh seeds have passed: first={} count={} minutes={}", first, seed - first, minutes);
+        }
+    }
+
+    /** @throws AssertionError if the broker departs from the model */
+    public void run(long seed) {
+        Swarm swarm = new Swarm(seed, supported, operationCount);
+        Outcome outcome = run(swarm, swarm.operations());
+        if (outcome.cause() != null) {
+            Outcome shortest = shrink(swarm, outcome);
+            throw new AssertionError(
+                    "rerun with -Depona.seed=" + seed + "\n" + swarm.setup() + "\n"
+                            + String.join("\n", shortest.trace()) + "\n" + shortest.cause(),
+                    shortest.cause());
+        }
+    }
+
+    /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
+    public List<String> trace(long seed) {
+        Swarm swarm = new Swarm(seed, supported, operationCount);
+        return run(swarm, swarm.operations()).trace();
+    }
+
+    private Outcome run(Swarm swarm, List<Operation> operations) {
+        List<String> trace = new ArrayList<>();
+        int doneCount = 0;
+        try (Driver driver = drivers.apply(swarm.setup())) {
+            Run run = new Run(swarm, driver, trace);
+            for (Operation operation : operations) {
+                doneCount++;
+                run.begin(operation.seed());
+                int lines = trace.size();
+                operation.kind().apply(run);
+                if (trace.size() > lines) {
+                    run.verify();
+                }
+            }
+            run.begin(swarm.setup().seed());
+            Drain.run(run);
+            return new Outcome(trace, doneCount, null);
+        } catch (RuntimeException | AssertionError e) {
+            return new Outcome(trace, doneCount, e);
+        }
+    }
+
+    /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
+    private Outcome shrink(Swarm swarm, Outcome failure) {
+        Outcome shortest = failure;
+        List<Operation> operations = swarm.operations().subList(0, failure.doneCount());
+        int runsLeft = shrinkRuns;
+        for (int length = operations.size() / 2; length > 0 && runsLeft > 0; ) {
+            int before = operations.size();
+            for (int end = operations.size();
+                    end > 0 && runsLeft-- > 0;
+                    end = Math.min(end - length, operations.size())) {
+                List<Operation> shorter = new ArrayList<>(operations);
+                shorter.subList(Math.max(0, end - length), end).clear();
+                Outcome outcome = run(swarm, shorter);
+                if (outcome.kind().equals(failure.kind())) {
+                    shortest = outcome;
+                    operations = shorter.subList(0, outcome.doneCount());
+                }
+            }
+            length = length == 1 && operations.size() < before ? 1 : length / 2;
+        }
+        return shortest;
+    }
+}

@@ -1,0 +1,152 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.Destination;
+import io.epona.testing.model.Receiver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** What producers do. */
+final class ProducerSteps {
+    /** Takes the traffic that makes the journal move on. */
+    static final Address CHURN_QUEUE = Address.queue("churn");
+
+    /** Properties with which a destination accepts everything, whatever the configuration says. */
+    static final Map<String, String> UNLIMITED = Map.of("maxMessages", "0", "maxBytes", "0", "maxAgeMs", "0");
+
+    /** A broker that has no memory to hold a message back rejects it with this code. */
+    private static final String RESOURCES_EXHAUSTED = "2004";
+
+    private ProducerSteps() {}
+
+    private static Address target(Run run) {
+        Destination temporary = run.pick(run.topology.destinations().stream()
+                .filter(each -> each.address().isTemporary()));
+        return temporary != null && run.oneIn(4) ? temporary.address() : run.destination();
+    }
+
+    private static List<Message> draw(Run run, Address destination, int count) {
+        int fanOut = run.topology.sourcesOf(destination).size();
+        List<Message> messages = new ArrayList<>();
+        while (messages.size() < count && run.messages.hasRoomFor(fanOut)) {
+            Message message = run.messages.next(run.random, destination, fanOut, run.faults.nowMs());
+            // Nobody hears that a non-persistent message is rejected.
+            boolean isCertain = run.topology.isUsable(destination) && !run.topology.mayReject(destination);
+            messages.add(isCertain ? message : message.asPersistent());
+        }
+        return messages;
+    }
+
+    static SessionId plainSession(Run run) {
+        return new SessionId(run.random.nextInt(SessionId.CLIENTS), SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+    }
+
+    static void send(Run run) {
+        Address destination = target(run);
+        // Whether a value is replaced before or after the next one arrives is up to the broker.
+        boolean isSingle = run.oneIn(2) || run.topology.hasLastValueKey(destination);
+        int count = isSingle ? 1 : run.random.nextInt(2, run.oneIn(40) ? 700 : 8);
+        send(
+                run,
+                plainSession(run),
+                draw(run, destination, run.topology.isRestricted(destination) ? Math.min(count, 8) : count));
+    }
+
+    private static void send(Run run, SessionId session, List<Message> messages) {
+        run.note("send " + session + " " + Run.shortened(messages));
+        Supplier<List<Result>> call = () -> run.clients.send(session, messages);
+        // A destination that a non-persistent message creates may be lost with it.
+        boolean isRepeatable =
+                !isVolatile(messages) || run.topology.find(messages.get(0).destination()) != null;
+        List<Result> results = isRepeatable ? run.crashable(isVolatile(messages), call) : call.get();
+        for (int i = 0; i < messages.size(); i++) {
+            run.expect(run.model.accepts(messages.get(i)), results.get(i));
+            if (results.get(i).isAccepted()) {
+                run.model.publish(session, messages.get(i));
+            }
+        }
+    }
+
+    static boolean isVolatile(List<Message> messages) {
+        return messages.stream().anyMatch(message -> !message.isPersistent());
+    }
+
+    /** A send waits at a paused or full destination, until an administrator lifts the restriction. */
+    static void sendBlocked(Run run) {
+        Address destination = run.existing(address -> !address.isPattern() && run.topology.isBlocking(address));
+        if (destination == null
+                || !run.model.schedules().all().isEmpty()
+                || run.topology.hasLastValueKey(destination)) {
+            return;
+        }
+        SessionId session = plainSession(run);
+        Map<String, String> changes = new TreeMap<>(UNLIMITED);
+        changes.put("paused", null);
+        for (Message message : draw(run, destination, 1)) {
+            run.note("send " + session + " " + message + ", which waits for " + changes);
+            Runnable makeRoom = () -> run.expect(true, run.admin.setProperties(destination, changes));
+            Result result = run.clients.sendBlocked(session, message, makeRoom);
+            run.topology.setProperties(destination, changes);
+            if (result.isAccepted() || !result.error().startsWith(RESOURCES_EXHAUSTED)) {
+                run.expect(true, result);
+                run.model.publish(session, message);
+            }
+        }
+    }
+
+    static void sendInTransaction(Run run) {
+        SessionId session =
+                run.pick(run.sessions().stream().filter(each -> each.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+        if (session != null) {
+            List<Message> messages = draw(run, target(run), run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
+            run.note("send " + session + " " + Run.shortened(messages));
+            run.clients.sendInTransaction(session, messages);
+            messages.forEach(message -> run.model.transactions().send(session, message));
+        }
+    }
+
+    /** Passes some segments' worth of messages through a queue of their own. */
+    static void churn(Run run) {
+        if (run.topology.find(CHURN_QUEUE) == null) {
+            run.expect(true, run.admin.setProperties(CHURN_QUEUE, UNLIMITED));
+            run.topology.setProperties(CHURN_QUEUE, UNLIMITED);
+        }
+        List<Message> fillers = IntStream.range(0, run.random.nextInt(2, 16))
+                .mapToObj(i -> run.messages.filler(CHURN_QUEUE, run.random.nextInt(10_000, 50_000)))
+                .toList();
+        send(run, plainSession(run), fillers);
+        run.verify();
+        AdminSteps.purge(run, CHURN_QUEUE, Selector.ALL, Integer.MAX_VALUE);
+    }
+
+    static void createTemporary(Run run) {
+        int client = run.random.nextInt(SessionId.CLIENTS);
+        Address address = new Address(Address.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
+        run.note("create " + address + " for client " + client);
+        run.clients.createTemporary(client, address);
+        run.model.createTemporary(client, address);
+    }
+
+    static void deleteTemporary(Run run) {
+        Destination temporary = run.pick(run.topology.destinations().stream()
+                .filter(each -> each.address().isTemporary()));
+        if (temporary == null) {
+            return;
+        }
+        Address address = temporary.address();
+        boolean isUnused = run.model.consumersOf(address).stream().allMatch(Receiver::isClosed);
+        run.note("delete " + address);
+        run.expect(isUnused, run.clients.deleteTemporary(temporary.owner(), address));
+        if (isUnused) {
+            run.model.delete(address);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Labels;
+import io.epona.testing.model.Topology;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Draws destination properties.
+ *
+ * <p>The clock only ever stands shortly after a full second, and every duration ends far from one. So neither jitter nor the
+ * moment at which the broker reads its clock decides whether a time has come.
+ */
+final class PropertyDraw {
+    /** With byte limits every body is a multiple of this, and every limit lies halfway between two. */
+    static final int BYTE_UNIT = 8 * 1024;
+
+    private final Set<Feature> features;
+    private final SplittableRandom random;
+    private final List<Address> queues;
+
+    /** @param queues that may be named as dead-letter or expiry queues */
+    PropertyDraw(Set<Feature> features, SplittableRandom random, List<Address> queues) {
+        this.features = features;
+        this.random = random;
+        this.queues = queues;
+    }
+
+    static Map<String, String> patternSettings(Set<Feature> features, SplittableRandom random) {
+        Map<String, String> settings = new TreeMap<>();
+        if (features.contains(Feature.PATTERN_SETTINGS)) {
+            PropertyDraw draw = new PropertyDraw(features, random, List.of());
+            for (int i = 0; i < 4; i++) {
+                settings.putAll(draw.changes());
+            }
+            settings.keySet().removeAll(Set.of("paused", "pauseReason", "exclusive", "lastValueKey"));
+            settings.values().removeIf(Objects::isNull);
+        }
+        return settings;
+    }
+
+    /** Properties that belong together. A null value unsets one. */
+    Map<String, String> changes() {
+        List<Supplier<Map<String, String>>> choices = new ArrayList<>();
+        Map<Feature, Supplier<Map<String, String>>> byFeature = new EnumMap<>(Map.of(
+                Feature.DEAD_LETTERS, this::deadLetters,
+                Feature.EXPIRY, () -> Map.of("expiryQueue", queueName("EXPIRED.*")),
+                Feature.REDELIVERY_DELAYS, this::redeliveryDelays,
+                Feature.COUNT_LIMITS, () -> limit("maxMessages", random.nextInt(1, 8)),
+                Feature.BYTE_LIMITS, () -> limit("maxBytes", random.nextInt(4) * BYTE_UNIT + BYTE_UNIT / 2),
+                Feature.AGE_LIMITS, () -> limit("maxAgeMs", random.nextInt(8) * 1_000 + 500),
+                Feature.LAST_VALUES, () -> Map.of("lastValueKey", Labels.KEY),
+                Feature.PAUSES, () -> Map.of("paused", oneOf("senders", "receivers", "both"), "pauseReason", "test"),
+                Feature.EXCLUSIVE_CONSUMERS, () -> Map.of("exclusive", "true"),
+                Feature.HISTORY, this::retention));
+        byFeature.keySet().retainAll(features);
+        choices.addAll(byFeature.values());
+        choices.add(() -> Map.of("indexedProperties", Labels.COLOR, "trace", oneOf("on", "sampled", "off")));
+        Map<String, String> changes =
+                new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
+        if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {
+            changes.replaceAll((key, value) -> null);
+        }
+        return changes;
+    }
+
+    private Map<String, String> deadLetters() {
+        String deliveries = Integer.toString(random.nextInt(4));
+        return random.nextBoolean() || queues.isEmpty()
+                ? Map.of("maxDeliveries", deliveries)
+                : Map.of("maxDeliveries", deliveries, "deadLetterQueue", queueName("DLQ.*"));
+    }
+
+    private String queueName(String template) {
+        int choice = random.nextInt(queues.size() + 2);
+        return choice < queues.size() ? queues.get(choice).name() : choice % 2 == 0 ? template : "";
+    }
+
+    private Map<String, String> redeliveryDelays() {
+        return Map.of(
+                "redeliveryDelayMs", oneOf("500", "1500"),
+                "redeliveryBackoff", oneOf("1", "3"),
+                "maxRedeliveryDelayMs", "5500",
+                "redeliveryJitter", oneOf("0", "0.01"));
+    }
+
+    private Map<String, String> limit(String key, long value) {
+        return Map.of(key, Long.toString(value), "atLimit", oneOf("block", "refuse", "dropOldest", "deadLetter"));
+    }
+
+    private Map<String, String> retention() {
+        return switch (random.nextInt(4)) {
+            case 0 -> Map.of("retentionMs", "2500", "retentionBytes", "0");
+            case 1 -> Map.of("retentionMs", "0", "retentionBytes", "200000");
+            default -> Map.of("retentionMs", Long.toString(Topology.FOREVER_MS), "retentionBytes", "0");
+        };
+    }
+
+    private String oneOf(String... values) {
+        return values[random.nextInt(values.length)];
+    }
+}

@@ -1,0 +1,186 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.Decision;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.Copy;
+import io.epona.testing.model.Receiver;
+import io.epona.testing.model.Transactions;
+import io.epona.testing.model.Violation;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** How sessions settle their work: acknowledgements, transactions and XA. */
+final class SettlementSteps {
+    /** One more than the default of {@code maxDeliveries}. */
+    private static final int POISON_ROUNDS = 11;
+
+    private SettlementSteps() {}
+
+    /** A session that has something to settle; null if there is none. */
+    static SessionId busySession(Run run, Predicate<SessionId> isWanted) {
+        return run.pick(run.sessions().stream().filter(isWanted).filter(session -> isBusy(run, session)));
+    }
+
+    static boolean isBusy(Run run, SessionId session) {
+        return !run.model.transactions().pending(session).isEmpty()
+                || run.model.consumers().of(session).stream()
+                        .anyMatch(consumer -> !consumer.held().isEmpty());
+    }
+
+    static List<Copy> seen(Run run, SessionId session) {
+        return run.model.consumers().of(session).stream()
+                .flatMap(consumer -> ConsumerSteps.seen(run, consumer).stream())
+                .toList();
+    }
+
+    /** Whether the transaction can take effect. */
+    private static boolean willSucceed(Run run, SessionId session, List<Copy> consumed) {
+        Transactions transactions = run.model.transactions();
+        return !transactions.isDoomed(session) && !transactions.isBlocked(session, consumed);
+    }
+
+    static void commit(Run run) {
+        SessionId session = busySession(run, each -> true);
+        if (session == null) {
+            return;
+        }
+        List<Copy> consumed = seen(run, session).stream()
+                .filter(copy -> session.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE || !run.oneIn(4))
+                .toList();
+        run.note("commit " + session + " " + Run.shortened(Run.deliveries(consumed)));
+        if (end(run, session, consumed, () -> run.clients.commit(session, Run.deliveries(consumed)))) {
+            run.model.commit(session, consumed);
+        }
+    }
+
+    static void prepare(Run run) {
+        SessionId session = busySession(run, each -> each.mode() == SessionId.Mode.XA);
+        List<Copy> consumed = session == null ? List.of() : seen(run, session);
+        if (session == null
+                || consumed.isEmpty()
+                        && run.model.transactions().pending(session).isEmpty()) {
+            return;
+        }
+        String branch = run.clients.branch(session);
+        run.note("prepare " + branch + " of " + session + " " + Run.shortened(Run.deliveries(consumed)));
+        if (end(run, session, consumed, () -> run.clients.prepare(session, Run.deliveries(consumed)))) {
+            run.model.prepare(branch, session, consumed);
+        }
+    }
+
+    /** Commits or prepares; whether that has succeeded. If not, the driver has rolled back. */
+    private static boolean end(Run run, SessionId session, List<Copy> consumed, Supplier<Result> call) {
+        if (willSucceed(run, session, consumed)) {
+            // A branch that has consumed nothing but volatile messages is empty after a crash.
+            boolean isRepeatable = session.mode() != SessionId.Mode.XA || !run.model.hasVolatileState();
+            boolean isVolatile =
+                    ProducerSteps.isVolatile(run.model.transactions().pending(session));
+            run.expect(true, isRepeatable ? run.crashable(isVolatile, call) : call.get());
+            return true;
+        }
+        if (session.mode() == SessionId.Mode.XA && !run.has(Feature.VIRTUAL_TIME)) {
+            // It would wait 20 seconds for room.
+            run.clients.rollBack(session, Run.deliveries(consumed));
+        } else {
+            run.expect(false, call.get());
+        }
+        onRolledBack(run, session, consumed);
+        return false;
+    }
+
+    static void rollBack(Run run) {
+        SessionId session = busySession(run, each -> true);
+        if (session != null) {
+            rollBack(run, session, seen(run, session));
+        }
+    }
+
+    private static void rollBack(Run run, SessionId session, List<Copy> seen) {
+        run.note("roll back " + session + " " + Run.shortened(Run.deliveries(seen)));
+        run.clients.rollBack(session, Run.deliveries(seen));
+        onRolledBack(run, session, seen);
+    }
+
+    static void onRolledBack(Run run, SessionId session, List<Copy> seen) {
+        run.model.transactions().rollBack(session, seen);
+        if (session.mode() != SessionId.Mode.XA) {
+            for (Receiver consumer : run.model.consumers().of(session)) {
+                consumer.held().forEach(run.model.consumers()::giveBack);
+                consumer.setCredit(0);
+            }
+        }
+    }
+
+    /** Takes all credit from the consumers, then rolls back all that their sessions hold. */
+    static void releaseAll(Run run, List<SessionId> sessions) {
+        for (SessionId session : sessions) {
+            run.model.consumers().of(session).stream()
+                    .filter(consumer -> consumer.credit() > 0)
+                    .forEach(consumer -> ConsumerSteps.receive(run, consumer, 0));
+        }
+        for (SessionId session : sessions) {
+            if (isBusy(run, session)) {
+                rollBack(
+                        run,
+                        session,
+                        run.model.consumers().of(session).stream()
+                                .flatMap(consumer -> consumer.held().stream())
+                                .toList());
+                run.verify();
+            }
+        }
+    }
+
+    /** A consumer fails again and again. */
+    static void poison(Run run) {
+        Receiver consumer = run.pick(ConsumerSteps.openConsumers(run));
+        for (int round = 0; consumer != null && round < POISON_ROUNDS; round++) {
+            ConsumerSteps.receive(run, consumer, 1);
+            if (consumer.held().isEmpty()) {
+                return;
+            }
+            releaseAll(run, List.of(consumer.session()));
+        }
+    }
+
+    static void decide(Run run) {
+        String branch = run.pick(run.model.transactions().prepared());
+        if (branch != null) {
+            decide(run, branch, run.pick(run.model.transactions().decisionsFor(branch)));
+        }
+    }
+
+    static void decide(Run run, String branch, Decision decision) {
+        Transactions transactions = run.model.transactions();
+        Set<String> listed = run.clients.preparedBranches();
+        Violation.unless(
+                listed.equals(Set.copyOf(transactions.prepared())),
+                "other branches are prepared",
+                () -> "expected=" + transactions.prepared() + " got=" + listed);
+        run.note("decide " + branch + " " + decision);
+        Supplier<Result> call = () -> run.clients.decide(branch, decision);
+        boolean isRollback = decision == Decision.ROLLBACK || decision == Decision.OPERATOR_ROLLBACK;
+        // A crash may lose a delivery count, and the non-persistent messages of a prepared branch.
+        boolean isRepeatable =
+                isRollback ? !transactions.hasConsumed(branch) : !ProducerSteps.isVolatile(transactions.sent(branch));
+        run.expect(true, isRepeatable ? run.crashable(false, call) : call.get());
+        transactions.decide(branch, decision);
+    }
+
+    /** An application ends, and is started again. */
+    static void reconnect(Run run) {
+        int client = run.random.nextInt(SessionId.CLIENTS);
+        releaseAll(
+                run,
+                run.sessions().stream()
+                        .filter(session -> session.client() == client)
+                        .toList());
+        run.note("close client " + client);
+        run.clients.reconnect(client);
+        run.model.replaceClient(client);
+    }
+}
