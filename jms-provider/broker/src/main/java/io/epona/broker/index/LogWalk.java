@@ -127,7 +127,8 @@ public final class LogWalk {
         long[] positions = places.positions();
         if (next == positions.length || positions[next] >= knownEnd) {
             position = knownEnd;
-            passedNumber = places.lastNumber();
+            // The index may reach beyond the limit, and a reader may go on from there later.
+            passedNumber = knownEnd == places.end() ? places.lastNumber() : passedNumber;
             return false;
         }
         journal.read(positions[next], view);

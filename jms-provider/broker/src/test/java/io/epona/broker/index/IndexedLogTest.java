@@ -226,6 +226,18 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
+    void shouldNotPassMessagesBeyondItsLimit() {
+        append();
+        long second = positions("order = 0").get(1);
+        awaitIndexes();
+        LogWalk walk = log.walk(journal.oldestPosition(), second, Sought.messageId("ID:none"));
+
+        positions(walk);
+
+        assertTrue(walk.passedNumber() <= 1, "passedNumber=" + walk.passedNumber());
+    }
+
+    @Test
     void shouldLookAtFewRecords() {
         append();
         assertEquals(COUNT, records("JMSMessageID = 'ID:17'"));

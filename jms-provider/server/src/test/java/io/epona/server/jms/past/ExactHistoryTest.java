@@ -75,7 +75,8 @@ class ExactHistoryTest extends HistoryFixture {
         sendForTomorrow(orders, 2);
         sendForTomorrow(orders, 3);
         admin.delayed("orders").cancel("index = 2", EponaAdmin.NO_LIMIT, count -> {});
-        admin.delayed("orders").reschedule("index = 3", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("orders")
+                .reschedule("index = 3", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, count -> {});
         fillSegments(hasCheckpoint ? 5 : 0);
 
         for (int run = 0; run < 2; run++) {
@@ -114,6 +115,19 @@ class ExactHistoryTest extends HistoryFixture {
 
         assertEquals(range(0, 10), indexes("again"));
         awaitReclaim(session);
+    }
+
+    @Test
+    void shouldFailAReplayWhoseRangeWasDroppedWhileItHadNoPin() throws Exception {
+        send(orders, 0, 10);
+        Replay replay = Replay.ofQueue("orders", start).into("again");
+        long number = admin.beginReplay(replay);
+        restart();
+        awaitReclaim(session);
+
+        JMSException e = assertThrows(JMSException.class, () -> admin.continueReplay(replay, number, count -> {}));
+
+        assertEquals("EPONA-5003", e.getErrorCode());
     }
 
     @Test
