@@ -48,6 +48,8 @@ public final class Overflow {
     private int left;
     /** How many listed backlogs have had no turn since the list was last gone through. */
     private int unvisitedCount;
+    /** How many were listed when the last duty cycle ended. */
+    private int carriedCount;
 
     private enum Result {
         WITHIN_LIMITS,
@@ -77,9 +79,12 @@ public final class Overflow {
     /** Runs at the end of a duty cycle; whether another cycle is needed. */
     public boolean run() {
         int listedCount = backlogs.toTrim().size();
-        int count = Math.min(BACKLOG_LIMIT, listedCount);
+        if (unvisitedCount == 0 || listedCount > carriedCount) {
+            unvisitedCount = listedCount;
+        }
+        int count = Math.min(BACKLOG_LIMIT, unvisitedCount);
         left = MESSAGE_LIMIT;
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < count && left > 0; i++) {
             check(backlogs.toTrim().remove());
         }
         if (!toRecheck.isEmpty() && !isTimerSet) {
@@ -87,7 +92,8 @@ public final class Overflow {
             loop.schedule(CHECK_INTERVAL_MS, this::recheck);
         }
         // Deferred backlogs are listed again, so a long list alone must not keep the loop spinning.
-        unvisitedCount = Math.max(0, (unvisitedCount == 0 ? listedCount : unvisitedCount) - count);
+        carriedCount = backlogs.toTrim().size();
+        unvisitedCount = left <= 0 ? carriedCount : unvisitedCount - count;
         return left <= 0 || unvisitedCount > 0 || !backlogs.toCatchUp().isEmpty();
     }
 

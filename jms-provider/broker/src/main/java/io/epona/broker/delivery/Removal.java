@@ -40,13 +40,15 @@ public final class Removal {
     /**
      * Turns an entry into a non-persistent one, so that a restart does not bring it back, and adds its number to {@code numbers}.
      *
-     * @return false if it would not come back anyway, memory is full, or the message is damaged
+     * @return false if it would not come back anyway, memory has no room, or the message is damaged
      */
     boolean moveToMemory(
             MessageQueue queue, EntryChunk chunk, int index, StoredMessage message, LongArrayList numbers) {
+        // Non-persistent messages fill memory to its limit as a matter of course. At twice that, requests are refused.
+        boolean hasRoom = memory.used() < memory.limit() + memory.limit() / 2;
         if (!isRecorded(queue, chunk, index)
                 || EntryTraits.isSpilled(chunk.traits(index))
-                || memory.isFull()
+                || !hasRoom
                 || !message.isIntact()) {
             return false;
         }
