@@ -171,7 +171,7 @@ public final class BrokerCore {
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
         this.quarantine = new Quarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerAudit(state, journal, recovery.nameless());
-        backlogs.begin(state.destinations(), backlogIndexer);
+        backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 
     /** All that clients and administrators can ask for, each with what it needs. */

@@ -4,8 +4,11 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
+import java.util.function.BiFunction;
 
 /**
  * Gives a {@link BacklogIndex} to each queue whose settings need one, and lists those that have work. Other queues pay nothing.
@@ -22,12 +25,19 @@ public final class Backlogs {
         this.policies = policies;
     }
 
-    /** Recovery is over: indexes the queues that exist, and from now on follows new queues and changes of properties. */
-    public void begin(Destinations destinations, BacklogIndex.Source newSource) {
+    /**
+     * Recovery is over: indexes the queues that exist, and from now on follows new queues and changes of properties.
+     *
+     * @param queuesOf by the name of a destination and whether it is a queue, the queues that get its messages
+     */
+    public void begin(
+            Iterable<MessageQueue> queues,
+            BiFunction<String, Boolean, List<MessageQueue>> queuesOf,
+            BacklogIndex.Source newSource) {
         source = newSource;
-        destinations.durableQueues().forEach(this::index);
-        policies.onChange(name ->
-                destinations.queuesOf(name.destination(), !name.isTopic()).forEach(queue -> update(queue, name)));
+        queues.forEach(this::index);
+        policies.onChange(
+                name -> queuesOf.apply(name.destination(), !name.isTopic()).forEach(queue -> update(queue, name)));
     }
 
     BacklogIndex.Source source() {
@@ -56,7 +66,7 @@ public final class Backlogs {
     /** Gives a queue a new index, or none if it needs none. */
     public void index(MessageQueue queue) {
         QueueName name = queue.fullName();
-        if (source == null || TemporaryDestinations.isTemporary(name.destination())) {
+        if (source == null || name.destination().startsWith(Protocol.TEMPORARY_PREFIX)) {
             return;
         }
         BacklogRules rules = null;

@@ -5,6 +5,7 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,13 +82,13 @@ public final class DeadLetterRoutes {
     private static boolean isValid(String name) {
         try {
             DestinationName.check(name);
-            return !TemporaryDestinations.isTemporary(name);
+            return !name.startsWith(Protocol.TEMPORARY_PREFIX);
         } catch (RefusedException e) {
             return false;
         }
     }
 
     private static String placeholder(QueueName source) {
-        return TemporaryDestinations.isTemporary(source.destination()) ? TEMPORARY : source.destination();
+        return source.destination().startsWith(Protocol.TEMPORARY_PREFIX) ? TEMPORARY : source.destination();
     }
 }

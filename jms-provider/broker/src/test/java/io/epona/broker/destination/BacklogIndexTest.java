@@ -72,7 +72,7 @@ class BacklogIndexTest {
         Run(long seed) {
             random = new Random(seed);
             Destinations destinations = new Destinations(null, each -> {}, new Deadlines(), policies, targets, true);
-            backlogs.begin(destinations, this);
+            backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, Admission.ALL);
             changeLimit("t.keyed");
