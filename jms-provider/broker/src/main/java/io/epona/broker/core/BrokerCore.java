@@ -310,7 +310,6 @@ public final class BrokerCore {
     public void start() {
         formerHolders.await();
         activateFormat();
-        loop.requestCycle();
         quarantine.begin();
         latecomers.resume();
         timetable.begin();

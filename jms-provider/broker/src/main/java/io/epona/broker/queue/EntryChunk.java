@@ -123,8 +123,8 @@ public final class EntryChunk {
      */
     public int resolve(int handle) {
         if ((handle & ~INDEX_MASK) != generation || isGone(handle & INDEX_MASK)) {
-            throw new IllegalStateException("stale reference to a removed queue entry: queue="
-                    + MessageQueue.of(this).name() + " handle=" + handle + " generation=" + generation);
+            throw new IllegalStateException(
+                    "stale reference to a removed queue entry: handle=" + handle + " generation=" + generation);
         }
         return handle & INDEX_MASK;
     }

@@ -173,8 +173,12 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
 
     private void durable() {
         isDurableScheduled.set(false);
-        guard(core::onDurable);
-        cycles.end();
+        // A replicated journal can report progress while the core is still being built. Its first cycle reads the
+        // position.
+        if (core != null) {
+            guard(core::onDurable);
+            cycles.end();
+        }
     }
 
     private void endCycle() {
