@@ -6,6 +6,7 @@ import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalSegment;
+import io.epona.protocol.MessageChecksum;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ public final class MessageFetch implements Closeable {
      * The fields of a message.
      *
      * @param position of the record that holds it
-     * @return as {@link MessageReader} gives them; null if the record is there no longer, which happens when the broker
+     * @return as {@link MessageReader} gives them; none if the message fails its checksum; null if the record is there no longer, which happens when the broker
      *     that owns the journal has reclaimed the segment
      */
     public Map<String, Object> message(long number, long position) throws IOException {
@@ -72,7 +73,7 @@ public final class MessageFetch implements Closeable {
         added.targets().forEach(target -> {});
         int length = added.messageLength();
         int start = added.limit() + MessageAddedDecoder.messageHeaderLength();
-        return added.number() == number ? reader.read(buffer, start, length) : null;
+        return added.number() == number ? read(start, length, added.checksum()) : null;
     }
 
     private Map<String, Object> relocated(long number) {
@@ -80,14 +81,18 @@ public final class MessageFetch implements Closeable {
         relocated.targets().forEach(target -> {});
         int length = relocated.messageLength();
         int start = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
-        return relocated.number() == number ? reader.read(buffer, start, length) : null;
+        return relocated.number() == number ? read(start, length, relocated.checksum()) : null;
     }
 
     /** It does not say its number, which it has got later; a segment is never written over, so it is the right one. */
     private Map<String, Object> pending() {
         pending.wrapAndApplyHeader(buffer, SegmentFile.RECORD_HEADER_LENGTH, header);
         int length = pending.messageLength();
-        return reader.read(buffer, pending.limit() + PendingAddedDecoder.messageHeaderLength(), length);
+        return read(pending.limit() + PendingAddedDecoder.messageHeaderLength(), length, pending.checksum());
+    }
+
+    private Map<String, Object> read(int start, int length, int checksum) {
+        return MessageChecksum.matches(checksum, buffer, start, length) ? reader.read(buffer, start, length) : Map.of();
     }
 
     private SegmentFile file(JournalSegment segment) throws IOException {

@@ -136,7 +136,14 @@ final class JournalExport {
                 if (message == null) {
                     return false;
                 }
-                printLine(line(destination, queues, number, message));
+                if (message.isEmpty()) {
+                    // An import would give it a new checksum, and so hide the damage.
+                    err.println("message fails its checksum and is left out: destination=" + destination + " number="
+                            + number);
+                    isComplete = false;
+                } else {
+                    printLine(line(destination, queues, number, message));
+                }
                 lastNumber = number;
                 progress.add(1);
             }

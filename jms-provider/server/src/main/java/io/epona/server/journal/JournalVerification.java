@@ -3,6 +3,8 @@ package io.epona.server.journal;
 import io.epona.broker.inspect.ContentTally;
 import io.epona.broker.inspect.EffectDescription;
 import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.MessageRecord;
 import io.epona.journal.JournalDamage;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.RecordView;
@@ -18,6 +20,8 @@ final class JournalVerification implements JournalVisitor {
     private final ContentTally content = new ContentTally();
     private final List<JournalFinding> findings = new ArrayList<>();
     private final Map<Long, List<LostRecord>> lostMessages = new HashMap<>();
+    private final MessageRecord message = new MessageRecord();
+    private final List<Long> damagedMessages = new ArrayList<>();
     private JournalFinding latest;
     private long lastNumber;
     private long recordCount;
@@ -40,6 +44,11 @@ final class JournalVerification implements JournalVisitor {
         return findings;
     }
 
+    /** The positions of intact records whose messages fail their own checksums. */
+    List<Long> damagedMessages() {
+        return damagedMessages;
+    }
+
     /** What the records say that are whole. */
     ContentTally content() {
         return content;
@@ -50,6 +59,11 @@ final class JournalVerification implements JournalVisitor {
         recordCount++;
         EffectDescription effect = reader.describe(view);
         content.add(effect, view.position(), view.recordLength());
+        if (view.version() <= EffectsFormat.SUPPORTED
+                && message.wrap(view)
+                && !message.stored().isIntact()) {
+            damagedMessages.add(view.position());
+        }
         if (effect.type().equals("MessageAdded")) {
             lastNumber = effect.messageNumbers().get(0);
             if (latest != null && latest.awaitsNumberBehind()) {

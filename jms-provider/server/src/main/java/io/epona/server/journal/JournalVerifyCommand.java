@@ -86,6 +86,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         OfflineAudit audit =
                 verification.findings().isEmpty() ? OfflineAudit.of(source.path()) : new OfflineAudit(false, List.of());
         boolean isOk = verification.findings().isEmpty()
+                && verification.damagedMessages().isEmpty()
                 && audit.problems().isEmpty()
                 && !checkpoint.map(JournalCheckpoint::isDamaged).orElse(false);
         if (source.isJson()) {
@@ -132,6 +133,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
                 verification.findings().stream()
                         .map(finding -> finding.fields(verification.content(), Set.of()))
                         .toList());
+        report.put("damagedMessages", verification.damagedMessages());
         report.put("end", JournalText.of(end, inspection));
         return report;
     }
@@ -145,6 +147,9 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         for (JournalFinding finding : verification.findings()) {
             finding.lines(verification.content(), Set.of()).forEach(out::println);
         }
+        verification
+                .damagedMessages()
+                .forEach(position -> out.println("message fails its checksum: position=" + position));
         if (JournalText.isTorn(end)) {
             out.println(JournalText.tornTail(end, inspection));
         }
@@ -152,7 +157,9 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         if (!audit.isConclusive() && verification.findings().isEmpty()) {
             out.println("audit: skipped, because a running broker kept changing the journal");
         }
-        int places = verification.findings().size() + audit.problems().size();
+        int places = verification.findings().size()
+                + verification.damagedMessages().size()
+                + audit.problems().size();
         out.println((places == 0 ? "OK: " : "DAMAGED: places=" + places + " ") + "segments="
                 + inspection.segments().size() + " records=" + verification.recordCount() + " batches="
                 + verification.batchCount() + " endPosition=" + end.position());

@@ -101,6 +101,20 @@ class QuarantineTest extends DamagedJournalTest {
     }
 
     @Test
+    void shouldFailVerifyAndExportForAMessageWhoseRecordIsIntact() throws Exception {
+        sendAll(context, queue());
+        damage(DiskDamage.MESSAGE);
+
+        CliRun verify = CliRun.run("", "journal", "verify", directory.toString());
+        CliRun export = CliRun.run("", "journal", "export", directory.toString(), "--queue", "q");
+
+        assertEquals(1, verify.exitCode());
+        assertTrue(verify.out().get(0).startsWith("message fails its checksum"), verify::toString);
+        assertEquals(1, export.exitCode());
+        assertEquals(1 + SURVIVORS.size(), export.out().size(), export::toString);
+    }
+
+    @Test
     void shouldQuarantineWhatASelectorCannotRead() throws Exception {
         sendAll(context, queue());
         damage(DiskDamage.BODY);
