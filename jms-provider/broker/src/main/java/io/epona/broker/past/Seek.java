@@ -1,6 +1,8 @@
 package io.epona.broker.past;
 
 import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.MessageQueue;
@@ -10,6 +12,7 @@ import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.store.MessageRewriter;
 import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.IntArrayList;
@@ -117,6 +120,12 @@ final class Seek {
                 || !owner.throttle().hasRoomFor(reader.message().length())) {
             // To wait for room would keep consumers from the backlog, which may be what fills the disk.
             onGap(owner.throttle().describeFullDisk());
+            isRead = true;
+        } else if (!owner.throttle().heap().tryCharge(HeapBudget.Use.STORAGE, HeapSizes.ENTRY)) {
+            onGap(owner.throttle()
+                    .heap()
+                    .reject(ErrorCode.RESOURCES_EXHAUSTED, HeapSizes.ENTRY)
+                    .getMessage());
             isRead = true;
         } else {
             // The index for limits and last values sees only what is appended, so it is rebuilt at the end.

@@ -12,6 +12,7 @@ import io.epona.broker.settings.Budgets;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
 import io.epona.server.jms.JmsTest;
@@ -27,6 +28,7 @@ import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +195,16 @@ class HeapBudgetTest extends JmsTest {
             admin.createTopic("again");
         }
         drain("device." + (count - 1), 1);
+    }
+
+    @Test
+    void shouldRejectSchedulesThatDoNotFit() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri())) {
+            int count = fill(i -> admin.createSchedule(
+                    new Schedule("s" + i, "0 3 1 1 *", ZoneOffset.UTC, "queue://jobs", "x".repeat(10_000))));
+
+            assertTrue(count > 0 && count <= BUDGET / 20_000, "count=" + count);
+        }
     }
 
     @Test
