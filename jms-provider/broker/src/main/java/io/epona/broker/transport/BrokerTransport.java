@@ -34,6 +34,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     private static final int STOP_TIMEOUT_S = 10;
+    private static final long LONG_SATURATION_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final EventLoopGroup group;
     private final EventLoop loop;
@@ -54,6 +55,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     private String vmName;
     private Transports.Endpoint endpoint;
     private boolean isSaturated;
+    private long saturationChangedNs;
     private boolean hasFailed;
 
     /**
@@ -161,6 +163,11 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         return isSaturated;
     }
 
+    /** Whether no socket has been read for so long that live clients would seem silent. Short pauses excuse nobody. */
+    boolean isLongSaturated() {
+        return isSaturated && System.nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
+    }
+
     void markDirty(ClientPeer peer) {
         dirtyPeers.add(peer);
         requestCycle();
@@ -187,6 +194,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         backpressure.endCycle();
         if (isSaturated != core.isSaturated()) {
             isSaturated = !isSaturated;
+            saturationChangedNs = System.nanoTime();
             peers.forEach(ClientPeer::updateReading);
         }
     }

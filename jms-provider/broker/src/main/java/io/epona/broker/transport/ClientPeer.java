@@ -110,7 +110,7 @@ final class ClientPeer implements Peer, FrameListener {
 
     @Override
     public long lastReadNs() {
-        return link.lastReadNs();
+        return transport.isLongSaturated() ? System.nanoTime() : link.lastReadNs();
     }
 
     @Override
