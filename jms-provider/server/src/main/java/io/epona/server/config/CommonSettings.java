@@ -32,6 +32,9 @@ final class CommonSettings implements Supplier<Map<String, Integer>> {
 
     private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS);
 
+    /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
+    private static final Set<ConfigKey> ADDED = EnumSet.of(ConfigKey.MAX_HEAP, ConfigKey.SCRUB_RATE);
+
     private final Configuration configuration;
     private final Map<String, Integer> fixed = new LinkedHashMap<>();
     private final Map<ConfigKey, Content> contents = new HashMap<>();
@@ -41,7 +44,8 @@ final class CommonSettings implements Supplier<Map<String, Integer>> {
     CommonSettings(Configuration configuration) {
         this.configuration = configuration;
         for (ConfigKey key : ConfigKey.values()) {
-            if (!OWN.contains(key) && !FILES.contains(key)) {
+            boolean isOmitted = ADDED.contains(key) && configuration.text(key).equals(key.defaultText());
+            if (!OWN.contains(key) && !FILES.contains(key) && !isOmitted) {
                 fixed.put(key.key(), configuration.text(key).hashCode());
             }
         }
