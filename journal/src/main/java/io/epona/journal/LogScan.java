@@ -172,6 +172,12 @@ final class LogScan {
 
     /** Reads a group of several records a second time, now that it is known to be complete. */
     private void deliverGroup(int lastSegment, long lastPosition) throws IOException {
+        if (groupSegment == lastSegment) {
+            // The scanner's window mostly has it still. Another one would read a whole window for each small
+            // transaction.
+            deliver(scanner, groupStart, lastPosition, segments.get(lastSegment));
+            return;
+        }
         if (groupScanner == null) {
             groupScanner = new RecordScanner(journalId());
         }
@@ -181,20 +187,20 @@ final class LogScan {
             try (DiskFile file = disk.openToRead(segment.fileName())) {
                 groupScanner.open(file, segment.basePosition());
                 position = Math.max(position, segment.firstRecordPosition());
-                deliver(position, Math.min(lastPosition, recordLimit(index) - 1), segment);
+                deliver(groupScanner, position, Math.min(lastPosition, recordLimit(index) - 1), segment);
             }
         }
     }
 
-    private void deliver(long from, long last, SegmentHeader segment) throws IOException {
+    private void deliver(RecordScanner reader, long from, long last, SegmentHeader segment) throws IOException {
         long position = from;
         while (position <= last) {
-            int length = groupScanner.find(position, segment.nextBasePosition());
+            int length = reader.find(position, segment.nextBasePosition());
             if (length == 0) {
                 throw new IOException(
                         "record has changed while it was read: file=" + segment.fileName() + " position=" + position);
             }
-            groupScanner.point(view);
+            reader.point(view);
             onRecord.onRecord(view);
             position += length;
         }

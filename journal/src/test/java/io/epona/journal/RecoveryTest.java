@@ -390,4 +390,20 @@ class RecoveryTest {
 
         assertTrue(Arrays.equals(content, written.content(SECOND)));
     }
+
+    @Test
+    void shouldNotReadTheFileAgainForEachSmallGroup() throws Exception {
+        int groups = 300;
+        SimulatedDisk transactions = new SimulatedDisk();
+        try (TestJournal journal = TestJournal.open(transactions)) {
+            for (int i = 0; i < groups; i++) {
+                journal.appendGroup(10, 10);
+            }
+        }
+        long before = transactions.readCount();
+
+        assertEquals(2 * groups, TestJournal.recover(transactions).size());
+
+        assertTrue(transactions.readCount() - before < groups / 10, "reads=" + (transactions.readCount() - before));
+    }
 }
