@@ -240,8 +240,13 @@ final class ConsumerLine {
             }
         }
         firstSkipped = null;
+        sortByPriority();
+        return groups != null && groups.hasNews() ? DispatchResult.LIMIT : result;
+    }
+
+    /** Consumers that found nothing that they want have let others pass. */
+    private void sortByPriority() {
         if (hasPriorities) {
-            // Who found nothing that it wants has let others pass.
             List<QueueConsumer> inOrder = new ArrayList<>();
             while (!isEmpty()) {
                 inOrder.add(pollFirst());
@@ -249,7 +254,6 @@ final class ConsumerLine {
             inOrder.sort(Comparator.comparingInt(QueueConsumer::priority).reversed());
             inOrder.forEach(this::addLast);
         }
-        return groups != null && groups.hasNews() ? DispatchResult.LIMIT : result;
     }
 
     private DispatchResult handOutAll(Turn turn) {
@@ -261,6 +265,9 @@ final class ConsumerLine {
             } else if (fruitlessCount >= (isLong() ? line.size() : 1)) {
                 return turn.result();
             } else if (handOut(turn, consumer)) {
+                if (fruitlessCount > 0) {
+                    sortByPriority();
+                }
                 fruitlessCount = 0;
             } else if (selectiveConsumers.isEmpty() && (groups == null || !groups.hasOffers())) {
                 return turn.isOver() ? DispatchResult.LIMIT : turn.result();
