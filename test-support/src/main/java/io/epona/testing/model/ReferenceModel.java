@@ -212,9 +212,6 @@ public final class ReferenceModel {
                 .collect(Collectors.groupingBy(Receiver::source, Collectors.counting()));
         List<Delivery> unexplained = new ArrayList<>(deliveries);
         List<Copy> delivered = new ArrayList<>();
-        // A value replaces its predecessor as it arrives, even if it has expired by then.
-        adoptOrder(browser);
-        topology.sources().forEach(lifecycle::replaceValues);
         boolean isChanged = true;
         while (isChanged) {
             List<Source> sources = topology.sources();

@@ -59,6 +59,11 @@ public final class Sweeps {
         return taken.size();
     }
 
+    /** Whether the queue has messages that wait for their first delivery. */
+    public boolean hasDelayed(Address queue) {
+        return selected(queue, Selector.ALL).anyMatch(copy -> copy.state == Copy.State.DELAYED);
+    }
+
     /**
      * @param dueMs 0 for at once, negative to cancel the messages
      * @return how many messages were waiting
@@ -71,8 +76,6 @@ public final class Sweeps {
             if (dueMs < 0) {
                 copy.arrival.isCancelled = true;
                 copy.remove();
-            } else if (copy.state == Copy.State.DELAYED) {
-                copy.arrivalMs = copy.dueMs;
             }
         }
         return waiting.size();

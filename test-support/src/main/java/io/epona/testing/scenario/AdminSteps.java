@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 /** What administrators do to destinations, messages and schedules. */
 final class AdminSteps {
     private static final int MAX_SCHEDULES = 3;
+    private static final List<Feature> BY_ARRIVAL =
+            List.of(Feature.COUNT_LIMITS, Feature.BYTE_LIMITS, Feature.AGE_LIMITS, Feature.LAST_VALUES);
 
     private AdminSteps() {}
 
@@ -124,14 +126,15 @@ final class AdminSteps {
 
     static void reschedule(Run run) {
         Address queue = run.existing(address -> !address.isTopic());
-        if (queue == null || !run.mayDrift()) {
+        if (queue == null) {
             return;
         }
-        // What becomes due now is newer than all that came before.
-        FaultSteps.setClock(run, run.faults.nowMs() + 5);
-        run.verify();
         Selector selector = run.selector();
-        long dueMs = run.pick(List.of(-1L, 0L, run.faults.nowMs() + 750, run.faults.nowMs() + 4_750));
+        // The arrival time of a delayed message that was rescheduled depends on whether the broker has restarted since.
+        boolean isArrivalOpen =
+                run.model.sweeps().hasDelayed(queue) && BY_ARRIVAL.stream().anyMatch(run::has);
+        long dueMs =
+                isArrivalOpen ? -1 : run.pick(List.of(-1L, 0L, run.faults.nowMs() + 750, run.faults.nowMs() + 4_750));
         run.note("reschedule " + queue + " " + selector + " dueMs=" + dueMs);
         Result result = sweep(run, isQuiet(run), () -> run.admin.reschedule(queue, selector, dueMs));
         run.expectCount(run.model.sweeps().reschedule(queue, selector, dueMs), result);

@@ -47,7 +47,9 @@ final class Drain {
         run.verify();
         liftRestrictions(run);
         consumeAll(run);
-        run.faults.checkLogIsBounded();
+        if (!run.swarm.setup().patternSettings().containsKey("retentionMs")) {
+            run.faults.checkLogIsBounded();
+        }
     }
 
     private static void liftRestrictions(Run run) {

@@ -48,7 +48,7 @@ final class FaultSteps {
             run.faults.restart(Restart.KILL, Set.of());
             run.onRestart(Set.of());
         }
-        setClock(run, nowMs + (isRestarted ? 10 : 0));
+        setClock(run, nowMs + (isRestarted ? 30 : 0));
     }
 
     static void restart(Run run) {

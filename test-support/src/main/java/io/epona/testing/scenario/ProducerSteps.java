@@ -107,6 +107,8 @@ final class ProducerSteps {
                 run.pick(run.sessions().stream().filter(each -> each.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
         if (session != null) {
             List<Message> messages = draw(run, target(run), run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
+            // Whether a value that has expired by the commit still replaces its predecessor is up to the broker.
+            messages.replaceAll(each -> each.labels().key() == null ? each : each.movedTo(each.destination(), 0));
             run.note("send " + session + " " + Run.shortened(messages));
             run.clients.sendInTransaction(session, messages);
             messages.forEach(message -> run.model.transactions().send(session, message));

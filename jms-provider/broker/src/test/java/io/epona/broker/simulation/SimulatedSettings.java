@@ -49,13 +49,15 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 oneOf(random, 1, 1_000, 30_000, MIB),
                 100);
         CoreSettings core = new CoreSettings(
-                limits,
-                GRACE_MS,
-                true,
-                level,
-                destinations(setup),
-                setup.has(Feature.USERS) ? Users.of(USERS, false, null) : Users.none(),
-                new CoreSettings.Transactions(Topology.FOREVER_MS, Topology.FOREVER_MS));
+                        limits,
+                        GRACE_MS,
+                        true,
+                        level,
+                        destinations(setup),
+                        setup.has(Feature.USERS) ? Users.of(USERS, false, null) : Users.none(),
+                        new CoreSettings.Transactions(Topology.FOREVER_MS, Topology.FOREVER_MS))
+                // Ample, so that nothing is rejected, but everything is accounted for.
+                .withHeapBudget(1024L * MIB);
         JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
                 .level(level == Durability.OS ? DurabilityLevel.OS : DurabilityLevel.FSYNC)
                 .segmentLength(oneOf(random, 64 * KIB, 64 * KIB, 128 * KIB))

@@ -32,6 +32,7 @@ final class Simulation implements FaultDriver {
     /** What the records of the largest fan-out take. */
     private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
 
+    private static final long HOLDER_CHECK_MS = 20;
     private static final int ADMIN = SessionId.CLIENTS;
     private static final int IDS_PER_CLIENT = 10;
 
@@ -186,7 +187,14 @@ final class Simulation implements FaultDriver {
                         .toList(),
                 List.of());
         lostClients.forEach(this::replace);
-        broker.idle(SimulatedSettings.GRACE_MS + CLOCK_CHECK_MS);
+        awaitRecovery();
+    }
+
+    /** Lets the grace period pass, and what the broker has put off on its wall clock while it waited for former consumers. */
+    private void awaitRecovery() {
+        broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
+        broker.setClock(broker.nowMs() + HOLDER_CHECK_MS);
+        broker.idle(CLOCK_CHECK_MS);
     }
 
     @Override
@@ -211,7 +219,7 @@ final class Simulation implements FaultDriver {
         boolean wasCrash = hasCrashed;
         hasCrashed = false;
         if (wasCrash) {
-            broker.idle(SimulatedSettings.GRACE_MS + CLOCK_CHECK_MS);
+            awaitRecovery();
         }
         return wasCrash;
     }
