@@ -116,7 +116,7 @@ class LongRecordTest {
     void shouldSayWhetherALongRecordFindsRoom() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
-            disk.limitTo(Long.MAX_VALUE - disk.usableSpace() + 5L * SEGMENT_LENGTH);
+            disk.limitTo(disk.usedSpace() + 5L * SEGMENT_LENGTH);
             assertTrue(journal.journal().hasRoomFor(ROOM));
             assertTrue(journal.journal().hasRoomFor(3 * SEGMENT_LENGTH));
             assertFalse(journal.journal().hasRoomFor(4 * SEGMENT_LENGTH));
