@@ -106,7 +106,7 @@ public final class BranchWork {
     }
 
     /** A session works on the branch again, and its consumers may go on with the groups of what was consumed. */
-    void resumeGroups(BranchMember session) {
+    void resumeGroups(Object session) {
         forEachIfGrouped((chunk, index) -> chunk.resumeGroup(index, session));
     }
 
