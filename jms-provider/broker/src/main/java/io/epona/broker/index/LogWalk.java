@@ -59,7 +59,8 @@ public final class LogWalk {
      *
      * @param view is pointed at it; valid until the next call of any method of this walk or its journal
      * @return false if this is at its end, or the budget is spent
-     * @throws JournalFailedException if the log is damaged here, or was dropped in spite of the pin; the journal itself has not failed
+     * @throws JournalFailedException if the log is damaged here, or was dropped in spite of the pin; the journal itself has not
+     *     failed. After {@linkplain JournalFailedException#isDamage damage}, the walk can go on with the next intact record
      */
     public boolean next(RecordView view, ReadBudget budget) {
         while (!isAtEnd() && !budget.isSpent()) {
@@ -82,7 +83,7 @@ public final class LogWalk {
             isFound = cursor == null ? lookUp(view, budget) : read(view, budget);
         } catch (JournalFailedException e) {
             if (e.isDamage()) {
-                onDamage.accept(cursor == null ? places.positions()[next] : cursor.position());
+                skipDamage();
             }
             throw e;
         }
@@ -91,6 +92,15 @@ public final class LogWalk {
             throw JournalFailedException.damage("checksum of a message does not match: position=" + view.position());
         }
         return isFound;
+    }
+
+    private void skipDamage() {
+        if (cursor == null) {
+            cursor = journal.cursor(places.positions()[next], limit);
+        }
+        onDamage.accept(cursor.position());
+        cursor.skipDamage();
+        position = Math.min(cursor.position(), limit);
     }
 
     private void enter(ReadBudget budget) {

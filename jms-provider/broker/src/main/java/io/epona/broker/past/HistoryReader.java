@@ -138,7 +138,8 @@ public final class HistoryReader {
     }
 
     /**
-     * After {@link #next} has failed, goes on with what lies behind the gap.
+     * After {@link #next} has failed, goes on with what lies behind the gap. Not needed after damage, which {@link #next} has
+     * passed already.
      *
      * @return false if nothing does
      */

@@ -134,7 +134,7 @@ final class Latecomer implements Throttle.Waiter {
             isCaughtUp = reachesEnd && past.isAtEnd();
         } catch (JournalFailedException e) {
             Latecomers.logLoss(queue, e.getMessage());
-            isCaughtUp = !past.skipGap();
+            isCaughtUp = !e.isDamage() && !past.skipGap();
         }
         if (isCaughtUp) {
             catchUp();

@@ -189,6 +189,20 @@ class QuarantineTest extends DamagedJournalTest {
 
     @ParameterizedTest
     @EnumSource
+    void shouldCatchUpWithAllHistoryButTheDamagedMessage(DiskDamage damage) throws Exception {
+        admin.setTopicProperties("t", true, Map.of("retentionMs", "3600000"));
+        sendAll(context, context.createTopic("t"));
+        damage(damage);
+        Topic history = context.createTopic("t?from=start");
+
+        assertReceivesSurvivors(context.createSharedDurableConsumer(history, "s"));
+        assertReceivesSurvivors(context.createConsumer(history));
+
+        awaitStatus("damagedRecords", 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void shouldCompactADamagedSegmentAndQuarantineForEachSubscription(DiskDamage damage) throws Exception {
         Topic topic = context.createTopic("t");
         List<String> names = List.of("a", "b");
