@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -26,7 +27,10 @@ public final class Policies {
     /** For what the log is kept; null if it has to be found out again. */
     private List<Retention> retentions;
 
-    /** What indexes are made for; null if it has to be found out again. */
+    /** For each indexed property, how many rules and destinations declare it. */
+    private final Map<String, Integer> indexCounts = new TreeMap<>();
+
+    /** The keys of {@link #indexCounts}; null if they have changed. */
     private List<String> indexedProperties;
 
     /** How many settings say of which messages it is remembered who got them. */
@@ -37,13 +41,14 @@ public final class Policies {
 
     private Consumer<QueueName> onChange = name -> {};
 
-    private record Own(DestinationProperties properties, DeliveryPolicy policy) {}
+    private record Own(DestinationProperties properties, DeliveryPolicy policy, Tracking.Trace trace) {}
 
     public Policies(DestinationSettings settings) {
         this.settings = settings;
         traceCount = (int) settings.rules().stream()
                 .filter(rule -> rule.tracking().trace() != Tracking.DEFAULT.trace())
                 .count();
+        settings.rules().forEach(rule -> countIndexed(rule.tracking(), 1));
     }
 
     DestinationSettings settings() {
@@ -110,19 +115,19 @@ public final class Policies {
      */
     public List<String> indexedProperties() {
         if (indexedProperties == null) {
-            indexedProperties = Stream.concat(
-                            settings.rules().stream().map(DestinationSettings.Rule::tracking),
-                            owns.entrySet().stream()
-                                    .map(own -> own.getValue()
-                                            .properties()
-                                            .over(settings.tracking(own.getKey().destination()))))
-                    .map(Tracking::indexedProperties)
-                    .flatMap(List::stream)
-                    .sorted()
-                    .distinct()
-                    .toList();
+            indexedProperties = List.copyOf(indexCounts.keySet());
         }
         return indexedProperties;
+    }
+
+    private void countIndexed(Tracking tracking, int change) {
+        int size = indexCounts.size();
+        for (String name : tracking.indexedProperties()) {
+            indexCounts.merge(name, change, (count, more) -> count + more == 0 ? null : count + more);
+        }
+        if (indexCounts.size() != size) {
+            indexedProperties = null;
+        }
     }
 
     /** Of which messages of a queue it is remembered who got them; that of a subscription is its topic's. */
@@ -130,9 +135,8 @@ public final class Policies {
         if (traceCount == 0) {
             return Tracking.DEFAULT.trace();
         }
-        return properties(queue.destination(), queue.isTopic())
-                .over(settings.tracking(queue.destination()))
-                .trace();
+        Own own = owns.get(key(queue.destination(), queue.isTopic()));
+        return own == null ? settings.tracking(queue.destination()).trace() : own.trace();
     }
 
     /** Whether messages may be refused, or kept waiting, because of their destination. */
@@ -150,9 +154,9 @@ public final class Policies {
         if (!retention(name, isTopic).equals(properties.over(settings.retention(name)))) {
             retentions = null;
         }
-        if (!properties(name, isTopic).over(Tracking.DEFAULT).equals(properties.over(Tracking.DEFAULT))) {
-            indexedProperties = null;
-        }
+        // Adding first keeps the list if the names stay the same.
+        countIndexed(properties.over(Tracking.DEFAULT), 1);
+        countIndexed(properties(name, isTopic).over(Tracking.DEFAULT), -1);
         traceCount -= properties(name, isTopic).saysTrace() ? 1 : 0;
         traceCount += properties.saysTrace() ? 1 : 0;
         withholdingCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
@@ -160,7 +164,8 @@ public final class Policies {
         if (properties.isEmpty()) {
             owns.remove(key(name, isTopic));
         } else {
-            owns.put(key(name, isTopic), new Own(properties, properties.over(settings.policy(name))));
+            Tracking.Trace trace = properties.over(settings.tracking(name)).trace();
+            owns.put(key(name, isTopic), new Own(properties, properties.over(settings.policy(name)), trace));
         }
         finalQueues = null;
         onChange.accept(key(name, isTopic));
