@@ -6,6 +6,7 @@ import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Deliveries;
+import io.epona.broker.destination.DeadLetterRoutes;
 import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
@@ -238,7 +239,9 @@ public final class Administration implements RequestHandler {
         for (String key : List.of("deadLetterQueue", "expiryQueue")) {
             String pattern = changes.get(key);
             if (pattern != null && !pattern.isEmpty()) {
-                connection.permissions().require(Right.ADMINISTER, Scope.queue(DeliveryPolicy.queueOf(pattern, name)));
+                String target = DeliveryPolicy.queueOf(pattern, name);
+                DeadLetterRoutes.checkName(target);
+                connection.permissions().require(Right.ADMINISTER, Scope.queue(target));
             }
         }
     }

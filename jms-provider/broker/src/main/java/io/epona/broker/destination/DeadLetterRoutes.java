@@ -5,6 +5,7 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,10 +80,19 @@ public final class DeadLetterRoutes {
         return keys.stream().anyMatch(policies.properties(queue, false).values()::containsKey);
     }
 
+    /** Rejects a name that no dead-letter or expiry queue can have. */
+    public static void checkName(String name) throws RefusedException {
+        DestinationName.check(name);
+        if (name.startsWith(Protocol.TEMPORARY_PREFIX)) {
+            throw new RefusedException(
+                    ErrorCode.INVALID_DESTINATION, "dead-letter or expiry queue must not be temporary: name=" + name);
+        }
+    }
+
     private static boolean isValid(String name) {
         try {
-            DestinationName.check(name);
-            return !name.startsWith(Protocol.TEMPORARY_PREFIX);
+            checkName(name);
+            return true;
         } catch (RefusedException e) {
             return false;
         }

@@ -117,6 +117,7 @@ public final class Destinations implements Recorded {
 
     /** The queue for dead letters, which is created if it is missing, even where other queues are not. */
     public MessageQueue deadLetterQueue(String name) throws RefusedException {
+        DeadLetterRoutes.checkName(name);
         return createQueue(name);
     }
 

@@ -1,6 +1,7 @@
 package io.epona.server.jms.limits;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -8,6 +9,7 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationSettings;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
@@ -28,6 +30,7 @@ class DeadLetterRoutesTest extends BacklogScenario {
                 .destinations(DestinationSettings.DEFAULT
                         .with("exact", DeliveryPolicy.DEFAULT)
                         .with("jobs.#", policy(3, "*.failed"))
+                        .with("invalid", policy(2, "$temp.x"), TWO)
                         .with("ping.#", policy(10, "pong.*"), TWO)
                         .with("pong.#", policy(10, "ping.*"), TWO)
                         .with("#", DeliveryPolicy.DEFAULT, TWO));
@@ -69,6 +72,19 @@ class DeadLetterRoutesTest extends BacklogScenario {
         assertEquals(2, deliveriesOfPoison(queue("DLQ.other", "maxDeliveries=2")));
 
         assertEquals(Map.of("DLQ.work", 1L, "jobs.work.failed", 1L, "DLQ.exact", 1L, "DLQ.DLQ.other", 1L), depths());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deadLetterQueue=$temp.x", "expiryQueue=$temp.*"})
+    void shouldRejectATemporaryQueueAsTarget(String property) {
+        assertThrows(InvalidDestinationException.class, () -> queue("work", property));
+    }
+
+    @Test
+    void shouldKeepAMessageWhoseConfiguredDeadLetterQueueIsTemporary() throws Exception {
+        deliveriesOfPoison(queue("invalid"));
+
+        awaitStable(Map.of("invalid", 1L));
     }
 
     @Test
@@ -122,7 +138,7 @@ class DeadLetterRoutesTest extends BacklogScenario {
         for (Queue queue : List.of(
                 queue("none", "deadLetterQueue="),
                 queue("self", "deadLetterQueue=self"),
-                queue("invalid", "deadLetterQueue=$temp.x"),
+                queue("invalid"),
                 queue("ping.endless"))) {
             send(queue, 0, numbered("m", 1, 5));
         }
