@@ -12,7 +12,6 @@ import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
-import io.epona.protocol.wire.SendDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.io.IOException;
@@ -149,16 +148,7 @@ class MalformedInputTest {
             byte[] cut = Arrays.copyOf(message, i);
             WireClient client = introduced();
             client.openSession(1, 8).read(SessionOpenedDecoder.TEMPLATE_ID);
-            byte[] send = ByteBuffer.allocate(Protocol.HEADER_LENGTH + 17 + cut.length)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .put(frame(13, SendDecoder.TEMPLATE_ID, MessageHeaderEncoder.SCHEMA_ID, 0))
-                    .putInt(1)
-                    .put((byte) 0)
-                    .putLong(1)
-                    .putInt(cut.length)
-                    .put(cut)
-                    .array();
-            assertRefused(ErrorCode.MALFORMED_FRAME, client.writeFrame(send.length, send));
+            assertRefused(ErrorCode.MALFORMED_FRAME, client.send(1, 1, false, cut));
         }
     }
 
