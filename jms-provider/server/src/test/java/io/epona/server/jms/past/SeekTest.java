@@ -123,7 +123,8 @@ class SeekTest extends HistoryFixture {
     @Test
     void shouldKeepTheLastValueAmongWhatComesAgain() throws Exception {
         admin.setTopicProperties("prices", false, Map.of("lastValueKey", "symbol"));
-        Preparation twoSymbols = (producer, message) -> message.setIntProperty("symbol", message.getIntProperty("index") % 2);
+        Preparation twoSymbols =
+                (producer, message) -> message.setIntProperty("symbol", message.getIntProperty("index") % 2);
         send(prices, 0, 4, twoSymbols);
         consume(2);
         send(prices, 4, 5, twoSymbols);
