@@ -5,6 +5,7 @@ import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.index.Sought;
 import io.epona.broker.message.EncodedMessage;
@@ -225,9 +226,13 @@ public final class Beginnings implements RequestHandler {
         }
     }
 
-    /** The subscription of that client or, if none is named, the only one of the name. */
+    /** The subscription of that client or, if none is named, the one without a client id, or else the only one of the name. */
     private DurableSubscription require(String clientId, String name) throws RefusedException {
         Destinations destinations = state.destinations();
+        DurableSubscription exact = destinations.subscription(new SubscriptionKey(clientId, name));
+        if (exact != null) {
+            return exact;
+        }
         List<DurableSubscription> found = destinations.subscriptions().stream()
                 .filter(each -> each.key().name().equals(name))
                 .filter(each -> clientId.isEmpty() || each.key().clientId().equals(clientId))

@@ -138,12 +138,16 @@ class ReplaySystemTest {
                 "create",
                 "late",
                 "topic://prices");
+        run("subscriptions", "seek", "late", "--to", "-1h");
+        assertEquals(List.of("price 0", "price 4"), ends(null));
+        run("subscriptions", "create", "named", "topic://prices", "--client-id", "one");
+        run("subscriptions", "create", "named", "topic://prices", "--client-id", "other");
         fails(
                 ExitCode.FAILED,
                 "several clients have one, name the client",
                 "subscriptions",
                 "seek",
-                "late",
+                "named",
                 "--to",
                 "-1h");
         run("subscriptions", "seek", "late", "--to", "-1h", "--client-id", "reader");
