@@ -41,6 +41,7 @@ final class SegmentDrops {
     /** The oldest of those that wait has lost its name, but a crash might still give it back. */
     private boolean isRenamed;
 
+    private boolean isShortOfRoom;
     private String spareName;
     private long warnedBase = -1;
 
@@ -69,6 +70,7 @@ final class SegmentDrops {
      * @return after how many nanoseconds to try again, or {@link SegmentReserve#NOTHING_TO_DO}
      */
     long step(long syncedPosition, boolean isUrgent) {
+        isShortOfRoom = isUrgent;
         while (!waiting.isEmpty() && waiting.peek().syncTarget <= syncedPosition) {
             long leftNs = isUrgent || isKept(waiting.peek()) || waiting.size() > SURPLUS_LIMIT ? 0 : patienceNs();
             if (leftNs > 0) {
@@ -146,7 +148,10 @@ final class SegmentDrops {
     }
 
     private boolean isKept(Dropped segment) {
-        return segment.length == config.segmentLength() && pool.recycledCount() < config.spareSegments();
+        boolean isWanted = pool.recycledCount() < config.spareSegments()
+                // The room that deleting it would free may be taken by others before the reserve has it.
+                || isShortOfRoom && pool.count() < SegmentReserve.COUNT;
+        return segment.length == config.segmentLength() && isWanted;
     }
 
     private void recycle(Dropped segment) throws IOException {

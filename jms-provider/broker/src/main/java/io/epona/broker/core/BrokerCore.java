@@ -167,7 +167,7 @@ public final class BrokerCore {
         recorded.add(connections);
         RetainedLog retained = new RetainedLog(journal, policies, clock);
         retained.keepFor(log.pins()::oldest, state);
-        this.reclaim = new Reclaim(journal, state, recorded, retained);
+        this.reclaim = new Reclaim(journal, state, recorded, retained, loop::nanoTime);
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
         this.quarantine = new Quarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerAudit(state, journal, recovery.nameless());

@@ -18,6 +18,7 @@ import io.epona.journal.timing.FlightRecording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
@@ -68,6 +69,7 @@ public final class Reclaim implements EntryVisitor {
     private final BrokerState state;
     private final List<Recorded> recorded;
     private final RetainedLog retained;
+    private final LongSupplier nanoTime;
     private final EffectWriter effects;
     private final LogReferences references;
     /** Where the segment is damaged. */
@@ -85,6 +87,9 @@ public final class Reclaim implements EntryVisitor {
     private ReclaimEvent event;
     private MessageQueue visited;
     private long segmentEnd;
+    /** The end of the log when a segment was last dropped. */
+    private long droppedPosition;
+
     private long seenAppended;
     private long seenLive;
     private boolean isSuspended;
@@ -101,7 +106,9 @@ public final class Reclaim implements EntryVisitor {
      * @param recorded all that the journal speaks of besides messages
      * @param retained what is not dropped although nobody needs it
      */
-    public Reclaim(Journal journal, BrokerState state, List<Recorded> recorded, RetainedLog retained) {
+    public Reclaim(
+            Journal journal, BrokerState state, List<Recorded> recorded, RetainedLog retained, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.retained = retained;
         this.journal = journal;
         this.state = state;
@@ -146,7 +153,7 @@ public final class Reclaim implements EntryVisitor {
     }
 
     private boolean isOutOfRoom() {
-        if (outOfRoomNs != 0 && System.nanoTime() - outOfRoomNs >= ROOM_PAUSE_NS) {
+        if (outOfRoomNs != 0 && nanoTime.getAsLong() - outOfRoomNs >= ROOM_PAUSE_NS) {
             outOfRoomNs = 0;
         }
         return outOfRoomNs != 0;
@@ -156,7 +163,7 @@ public final class Reclaim implements EntryVisitor {
     private boolean hasRoomFor(long length) {
         if (!journal.hasRoomFor(length)) {
             // Never 0, which says that there is room.
-            outOfRoomNs = System.nanoTime() | 1;
+            outOfRoomNs = nanoTime.getAsLong() | 1;
         }
         return outOfRoomNs == 0;
     }
@@ -194,7 +201,9 @@ public final class Reclaim implements EntryVisitor {
     }
 
     private boolean begin() {
-        if (!isNeeded()) {
+        // On a full disk the copies of the next segment need the room of the last one, which is free once its copies
+        // are synced.
+        if (!isNeeded() || journal.isFull() && journal.syncedPosition() < droppedPosition) {
             return false;
         }
         event = FlightRecording.isOn() ? ReclaimEvent.begun() : null;
@@ -235,8 +244,8 @@ public final class Reclaim implements EntryVisitor {
             throw new JournalFailedException("segment is needed for what was not found in it: end=" + segmentEnd);
         }
         isAwaitingQuarantine = true;
-        if (reportedNs == 0 || System.nanoTime() - reportedNs >= REPORT_PAUSE_NS) {
-            reportedNs = System.nanoTime();
+        if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
+            reportedNs = nanoTime.getAsLong();
             damaged.forEachOrderedLong(state.stores().damage()::report);
         }
     }
@@ -304,8 +313,8 @@ public final class Reclaim implements EntryVisitor {
 
     /** @return whether everything has been said that only this segment says */
     private boolean sayAgain() {
-        // Branches are the only ones whose statements may be long.
-        if (!hasRoomFor(state.branches().recordedLength())) {
+        // Only the statements of branches and schedules may be long.
+        if (!hasRoomFor(state.branches().recordedLength() + state.schedules().recordedLength())) {
             return false;
         }
         long start = journal.appendPosition();
@@ -324,6 +333,7 @@ public final class Reclaim implements EntryVisitor {
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));
         rewritten.forgetBefore(segmentEnd);
+        droppedPosition = journal.appendPosition();
         cursor = null;
         if (event != null) {
             event.end(journal.logLength());
