@@ -146,6 +146,9 @@ public final class Overflow {
             int index = owner.entries().index();
             if (left <= 0 || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
                 return Result.DEFERRED;
+            } else if (backlog.limits().isForOldest() && chunk.isExpired(index, nowMs)) {
+                // Its turn to expire is about to come, and it belongs in the expiry queue.
+                return Result.DEFERRED;
             } else if (owner.correctArrival(chunk, index)) {
                 left--;
                 continue;
