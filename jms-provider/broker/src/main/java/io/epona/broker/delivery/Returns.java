@@ -9,7 +9,7 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.ReturnWriter;
 import io.epona.broker.store.ReturnedMessages;
-import java.util.Random;
+import java.util.SplittableRandom;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 
@@ -26,7 +26,6 @@ public final class Returns implements EntryVisitor {
     private final Removal removal;
     private final ReturnWriter writer;
     private final EpochClock clock;
-    private final Random random = new Random();
     private final ReturnedMessages returned = new ReturnedMessages();
     private final LongArrayList dropped = new LongArrayList();
     private MessageQueue queue;
@@ -110,9 +109,15 @@ public final class Returns implements EntryVisitor {
         return !mayGiveUp || deliveryCount == 0 || deliveryCount + 1 < policy.maxDeliveries();
     }
 
+    /** The jitter depends on the delivery alone, so that a simulation can be repeated. */
+    private long delayMs(long messageNumber, int deliveryCount) {
+        long seed = (messageNumber * 31 + deliveryCount) * 31 + queue.number();
+        return policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());
+    }
+
     private void redeliver(EntryChunk chunk, int index, boolean isCertain) {
         int count = chunk.deliveryCount(index);
-        long delayMs = isCertain ? policy.redeliveryDelayMs(count, random.nextDouble()) : 0;
+        long delayMs = isCertain && policy.redeliveryDelayMs() > 0 ? delayMs(chunk.number(index), count) : 0;
         if (isCertain && mayGiveUp && count >= policy.maxDeliveries()) {
             DeadLetters.Outcome outcome =
                     deadLetters.giveUp(queue, chunk, index, DeadLetters.Cause.MAX_DELIVERIES, nowMs);

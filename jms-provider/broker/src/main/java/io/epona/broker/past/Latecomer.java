@@ -61,7 +61,7 @@ final class Latecomer implements Throttle.Waiter {
     /** Up to where the log went at the end of the last task: it may add to the log itself. */
     private long logEnd;
     /** When others were last seen to have added something. */
-    private long othersNs = System.nanoTime() - OTHERS_NS;
+    private long othersNs;
     /** How much it has yet to read without a pause. */
     private long arrears;
 
@@ -70,6 +70,7 @@ final class Latecomer implements Throttle.Waiter {
 
     Latecomer(Latecomers owner, MessageQueue queue, Terms terms, HistoryReader past) {
         this.owner = owner;
+        this.othersNs = owner.loop().nanoTime() - OTHERS_NS;
         this.queue = queue;
         this.terms = terms;
         this.past = past;
@@ -149,7 +150,7 @@ final class Latecomer implements Throttle.Waiter {
     private void heedOthers() {
         long added = owner.log().journal().appendPosition() - logEnd;
         if (added > 0) {
-            othersNs = System.nanoTime();
+            othersNs = owner.loop().nanoTime();
             arrears = Math.min(MAX_ARREARS, arrears + CATCH_UP_FACTOR * added);
         }
     }
@@ -158,7 +159,7 @@ final class Latecomer implements Throttle.Waiter {
         logEnd = owner.log().journal().appendPosition();
         arrears = Math.max(0, arrears - taskLength);
         // One that makes copies leaves the disk to others instead.
-        boolean isPausing = isReferring && arrears == 0 && System.nanoTime() - othersNs < OTHERS_NS;
+        boolean isPausing = isReferring && arrears == 0 && owner.loop().nanoTime() - othersNs < OTHERS_NS;
         taskLength = isPausing ? SHORT_TASK_LENGTH : TASK_LENGTH;
         owner.loop().schedule(isPausing ? BREATHER_MS : 0, this::run);
     }

@@ -15,7 +15,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.selector.Selector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -42,8 +42,8 @@ public final class Latecomers {
     private final Deliveries deliveries;
     private final EpochClock clock;
     private final boolean isDurable;
-    private final Map<MessageQueue, Latecomer> all = new IdentityHashMap<>();
-    private final Map<MessageQueue, Seek> seeks = new IdentityHashMap<>();
+    private final Map<MessageQueue, Latecomer> all = new LinkedHashMap<>();
+    private final Map<MessageQueue, Seek> seeks = new LinkedHashMap<>();
 
     /** @param isDurable whether there is a journal on disk */
     public Latecomers(

@@ -14,8 +14,8 @@ import io.epona.broker.store.MessageMemory;
 import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class BranchWork {
     /** What was sent behind that, and was too much for memory. */
     private final List<Large> larges = new ArrayList<>();
 
-    private final Map<MessageQueue, LockedMessages> consumed = new IdentityHashMap<>();
+    private final Map<MessageQueue, LockedMessages> consumed = new LinkedHashMap<>();
     private long memoryLength;
     private long fanOutBytes;
     /** Whether a consumed message belongs to a group. */
@@ -155,7 +155,7 @@ public final class BranchWork {
 
     /** What keeps messages of it out of their destination now; null for nothing. */
     Intake obstacle() {
-        Set<Target> targets = new HashSet<>();
+        Set<Target> targets = new LinkedHashSet<>();
         sends.forEach(send -> targets.add(send.target()));
         larges.forEach(large -> large.transaction().parts().forEach(part -> targets.add(part.target())));
         targets.remove(null);

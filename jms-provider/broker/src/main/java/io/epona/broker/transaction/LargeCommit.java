@@ -13,7 +13,7 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.PendingEffects;
 import io.epona.broker.transaction.LargeTransaction.Part;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.agrona.collections.IntArrayList;
@@ -32,7 +32,7 @@ final class LargeCommit {
     private final Route[] routes;
     private final List<MessageQueue> room = new ArrayList<>();
     /** Messages that a selector keeps out of a queue. */
-    private final Map<MessageQueue, LongArrayList> excluded = new IdentityHashMap<>();
+    private final Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
 
     private record Route(Target target, List<MessageQueue> queues) {}
 

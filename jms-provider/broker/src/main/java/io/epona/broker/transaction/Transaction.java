@@ -11,7 +11,7 @@ import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -139,7 +139,7 @@ public final class Transaction {
 
     /** Where it has sent to. */
     public Set<Target> targets() {
-        Set<Target> all = new HashSet<>(targets);
+        Set<Target> all = new LinkedHashSet<>(targets);
         if (large != null) {
             large.parts().stream()
                     .map(LargeTransaction.Part::target)
