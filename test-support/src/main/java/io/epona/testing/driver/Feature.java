@@ -48,7 +48,7 @@ public enum Feature {
     RESTARTS,
     /** Crashes in the middle of an operation, which the client repeats. */
     CRASHES,
-    /** Lost sockets, and clients that vanish. */
+    /** Lost sockets, damage in transit, and clients that vanish. */
     CLIENT_FAILURES,
     FULL_DISK,
     /** Two nodes, of which the follower takes over at each restart. */

@@ -132,7 +132,9 @@ final class DispatchRules {
                 && (isOwned || elsewhere.stream().anyMatch(copy -> isInOtherSession(copy, consumer)))) {
             return Verdict.NEVER;
         }
-        return source.consumers.size() == 1 && elsewhere.isEmpty() ? Verdict.MUST : Verdict.MAY;
+        // A source that has become exclusive chooses its consumer when nothing is in flight.
+        boolean isChoosing = source.exclusivity == Source.Exclusivity.UNSETTLED && !consumer.held.isEmpty();
+        return source.consumers.size() == 1 && elsewhere.isEmpty() && !isChoosing ? Verdict.MUST : Verdict.MAY;
     }
 
     private static boolean isInOtherSession(Copy copy, Receiver consumer) {
@@ -148,7 +150,8 @@ final class DispatchRules {
             if (!other.sharesGroupWith(copy) || other.state == Copy.State.READY || other.state == Copy.State.DELAYED) {
                 continue;
             }
-            boolean isAhead = Copy.DELIVERY_ORDER.compare(other, copy) < 0;
+            boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
+            boolean isAhead = Copy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
             boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;
             if (isInOtherSession(other, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
                 return Verdict.NEVER;

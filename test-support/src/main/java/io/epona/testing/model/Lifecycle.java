@@ -13,6 +13,11 @@ final class Lifecycle {
     private static final int LONGEST_CHAIN = 16;
 
     private final Topology topology;
+    /** Where last values have become due in this step, and where some have expired or were evicted. */
+    private final Set<Source> keyedArrivals = new HashSet<>();
+
+    private final Set<Source> keyedDepartures = new HashSet<>();
+    private final Set<Source> expiries = new HashSet<>();
 
     Lifecycle(Topology topology) {
         this.topology = topology;
@@ -71,6 +76,7 @@ final class Lifecycle {
     }
 
     private void expire(Copy copy) {
+        expiries.add(copy.source);
         deadLetter(copy, topology.policy(copy.source.address).queueOf("expiryQueue"), "expired");
     }
 
@@ -78,8 +84,13 @@ final class Lifecycle {
     private void deadLetter(Copy copy, Address queue, String cause) {
         long dueMs = copy.isWaiting() && copy.dueMs > topology.nowMs ? copy.dueMs : 0;
         copy.remove();
+        if (isKeyed(copy)) {
+            keyedDepartures.add(copy.source);
+        }
         if (queue != null) {
-            Arrival moved = new Arrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
+            // A subscription that is not durable marks its messages of the past only as it delivers them.
+            boolean isReplayed = (copy.source.isDurable() ? copy.arrival : copy.arrival.original).isReplayed;
+            Arrival moved = new Arrival(copy.message().movedTo(queue, 0), cause, isReplayed, dueMs);
             topology.unordered.addAll(topology.publish(moved, null));
         }
     }
@@ -88,6 +99,9 @@ final class Lifecycle {
     boolean applyClock(Source source) {
         boolean isChanged = false;
         for (Copy copy : List.copyOf(source.copies)) {
+            if (copy.state == Copy.State.DELAYED && copy.dueMs <= topology.nowMs && isKeyed(copy)) {
+                keyedArrivals.add(copy.source);
+            }
             if (!copy.isInFlight() && copy.isExpired(topology.nowMs)) {
                 expire(copy);
                 isChanged = true;
@@ -100,6 +114,31 @@ final class Lifecycle {
         return isChanged;
     }
 
+    private boolean isKeyed(Copy copy) {
+        return copy.message().labels().key() != null
+                && topology.hasLastValueKey(copy.message().destination());
+    }
+
+    /**
+     * Ends a step; whether the broker has had a choice in it between replacing a value and evicting or expiring it, because the
+     * newer one came by the broker's own doing, or in whether a limit still counts a message that has just expired.
+     */
+    boolean endStep() {
+        topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));
+        boolean isRace = keyedArrivals.stream().anyMatch(source -> keyedDepartures.contains(source) || hasLimit(source))
+                || expiries.stream().anyMatch(this::hasLimit);
+        expiries.clear();
+        keyedArrivals.clear();
+        keyedDepartures.clear();
+        return isRace;
+    }
+
+    private boolean hasLimit(Source source) {
+        return topology.destinations.keySet().stream()
+                .anyMatch(address ->
+                        source.covers(address) && topology.policy(address).hasLimit());
+    }
+
     /** Removes all but the newest value of each key, and marks those that are in flight. */
     void replaceValues(Source source) {
         if (source.size() < 2) {
@@ -107,8 +146,7 @@ final class Lifecycle {
         }
         Set<List<Object>> keys = new HashSet<>();
         List<Copy> newestFirst = source.copies.stream()
-                .filter(copy -> copy.message().labels().key() != null && copy.state != Copy.State.DELAYED)
-                .filter(copy -> topology.hasLastValueKey(copy.message().destination()))
+                .filter(copy -> copy.state != Copy.State.DELAYED && isKeyed(copy))
                 .sorted(Copy.ARRIVAL_ORDER.reversed())
                 .toList();
         for (Copy copy : newestFirst) {

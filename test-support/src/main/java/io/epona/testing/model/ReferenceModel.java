@@ -41,6 +41,7 @@ public final class ReferenceModel {
     private final Schedules schedules;
     private final long[] connections = new long[SessionId.CLIENTS];
     private long lastConnection;
+    private boolean hasRaced;
 
     public ReferenceModel(BrokerSetup setup, long nowMs) {
         this.setup = setup;
@@ -173,6 +174,8 @@ public final class ReferenceModel {
         }
         topology.sources().forEach(consumers::updateExclusivity);
         transactions.onRestart();
+        // It may be sent before or after the clients have opened their subscriptions again.
+        hasRaced |= schedules.isAnyPostponed();
         IntStream.range(0, SessionId.CLIENTS).forEach(this::resume);
         return gone;
     }
@@ -221,9 +224,10 @@ public final class ReferenceModel {
                 adoptOrder(browser);
                 sources.forEach(lifecycle::replaceValues);
                 isChanged = unexplained.removeIf(delivery -> explain(delivery, credited, delivered)) | schedules.fire()
-                        || anyOf(sources, lifecycle::evict);
+                        || evict(sources);
             }
         }
+        hasRaced |= lifecycle.endStep();
         if (!unexplained.isEmpty()) {
             Receiver consumer = consumers.get(unexplained.get(0).consumer());
             throw new Violation(
@@ -235,6 +239,12 @@ public final class ReferenceModel {
         }
         topology.unordered.clear();
         topology.step++;
+    }
+
+    /** A queue that gets dead letters serves its consumers before it evicts any, so queues go one at a time. */
+    private boolean evict(List<Source> sources) {
+        return anyOf(sources, source -> source.terms != null && lifecycle.evict(source))
+                || sources.stream().anyMatch(source -> source.terms == null && lifecycle.evict(source));
     }
 
     private static boolean anyOf(List<Source> sources, Predicate<Source> action) {
@@ -299,6 +309,13 @@ public final class ReferenceModel {
         }
         unseen.forEach(copy -> copy.order = orders.removeFirst());
         copies.forEach(copy -> copy.arrival.order = copy.order);
+    }
+
+    /** Whether the broker has had a choice since the last call that the model does not observe. */
+    public boolean takeRace() {
+        boolean wasRace = hasRaced;
+        hasRaced = false;
+        return wasRace;
     }
 
     /** Compares what the broker lists with the model. */

@@ -28,6 +28,11 @@ public final class Schedules {
         nextDueMs.remove(schedule);
     }
 
+    /** Whether one waits for its destination. */
+    boolean isAnyPostponed() {
+        return nextDueMs.values().stream().anyMatch(dueMs -> dueMs <= topology.nowMs);
+    }
+
     /** Sends one message for each schedule that is due, unless its destination keeps it out; whether there was any. */
     boolean fire() {
         boolean hasFired = false;

@@ -17,8 +17,6 @@ import java.util.stream.Collectors;
 /** What administrators do to destinations, messages and schedules. */
 final class AdminSteps {
     private static final int MAX_SCHEDULES = 3;
-    private static final List<Feature> BY_ARRIVAL =
-            List.of(Feature.COUNT_LIMITS, Feature.BYTE_LIMITS, Feature.AGE_LIMITS, Feature.LAST_VALUES);
 
     private AdminSteps() {}
 
@@ -131,8 +129,8 @@ final class AdminSteps {
         }
         Selector selector = run.selector();
         // The arrival time of a delayed message that was rescheduled depends on whether the broker has restarted since.
-        boolean isArrivalOpen =
-                run.model.sweeps().hasDelayed(queue) && BY_ARRIVAL.stream().anyMatch(run::has);
+        boolean isArrivalOpen = run.model.sweeps().hasDelayed(queue)
+                && PropertyDraw.BY_ARRIVAL.stream().anyMatch(run::has);
         long dueMs =
                 isArrivalOpen ? -1 : run.pick(List.of(-1L, 0L, run.faults.nowMs() + 750, run.faults.nowMs() + 4_750));
         run.note("reschedule " + queue + " " + selector + " dueMs=" + dueMs);

@@ -29,6 +29,7 @@ final class Drain {
         SettlementSteps.releaseAll(run, run.sessions());
         for (Receiver consumer : ConsumerSteps.openConsumers(run)) {
             ConsumerSteps.close(run, consumer, List.of());
+            run.verify();
         }
         for (ScheduleSpec schedule : run.model.schedules().all()) {
             AdminSteps.deleteSchedule(run, schedule);

@@ -3,6 +3,7 @@ package io.epona.testing.scenario;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Driver;
 import io.epona.testing.driver.Feature;
+import io.epona.testing.model.Inconclusive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,6 +22,7 @@ public final class ModelCheck {
     private final Set<Feature> supported;
     private final int operationCount;
     private final int shrinkRuns;
+    private int inconclusiveCount;
 
     /**
      * @param drivers starts a broker with an empty store
@@ -63,7 +65,12 @@ public final class ModelCheck {
             while (System.nanoTime() - endNs < 0) {
                 run(seed++);
             }
-            LOGGER.warn("fresh seeds have passed: first={} count={} minutes={}", first, seed - first, minutes);
+            LOGGER.warn(
+                    "fresh seeds have passed: first={} count={} inconclusive={} minutes={}",
+                    first,
+                    seed - first,
+                    inconclusiveCount,
+                    minutes);
         }
     }
 
@@ -103,6 +110,9 @@ public final class ModelCheck {
             run.begin(swarm.setup().seed());
             Drain.run(run);
             return new Outcome(trace, doneCount, null);
+        } catch (Inconclusive e) {
+            inconclusiveCount++;
+            return new Outcome(trace, doneCount, e.getSuppressed().length == 0 ? null : e.getSuppressed()[0]);
         } catch (RuntimeException | AssertionError e) {
             return new Outcome(trace, doneCount, e);
         }

@@ -5,6 +5,7 @@ import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.Labels;
 import io.epona.testing.model.Topology;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,10 @@ import java.util.function.Supplier;
 final class PropertyDraw {
     /** With byte limits every body is a multiple of this, and every limit lies halfway between two. */
     static final int BYTE_UNIT = 8 * 1024;
+
+    /** The features to which the order of arrival matters. */
+    static final List<Feature> BY_ARRIVAL =
+            List.of(Feature.COUNT_LIMITS, Feature.BYTE_LIMITS, Feature.AGE_LIMITS, Feature.LAST_VALUES);
 
     private final Set<Feature> features;
     private final SplittableRandom random;
@@ -87,10 +92,15 @@ final class PropertyDraw {
 
     private Map<String, String> redeliveryDelays() {
         return Map.of(
-                "redeliveryDelayMs", oneOf("500", "1500"),
-                "redeliveryBackoff", oneOf("1", "3"),
-                "maxRedeliveryDelayMs", "5500",
-                "redeliveryJitter", oneOf("0", "0.01"));
+                "redeliveryDelayMs",
+                oneOf("500", "1500"),
+                "redeliveryBackoff",
+                oneOf("1", "3"),
+                "maxRedeliveryDelayMs",
+                "5500",
+                "redeliveryJitter",
+                // A message that is moved while it waits arrives when it is due.
+                Collections.disjoint(features, BY_ARRIVAL) ? oneOf("0", "0.01") : "0");
     }
 
     private Map<String, String> limit(String key, long value) {

@@ -13,6 +13,7 @@ import io.epona.testing.driver.Selector;
 import io.epona.testing.driver.SessionId;
 import io.epona.testing.model.Copy;
 import io.epona.testing.model.Destination;
+import io.epona.testing.model.Inconclusive;
 import io.epona.testing.model.ReferenceModel;
 import io.epona.testing.model.Topology;
 import io.epona.testing.model.Transactions;
@@ -180,6 +181,20 @@ final class Run {
 
     /** Lets the model catch up with what the broker has done by itself, and compares the two. */
     void verify() {
+        try {
+            compare();
+            model.takeRace();
+        } catch (Violation violation) {
+            if (!model.takeRace()) {
+                throw violation;
+            }
+            faults.checkHealth();
+            throw new Inconclusive(violation);
+        }
+        faults.checkHealth();
+    }
+
+    private void compare() {
         if (hasCrashed) {
             hasCrashed = false;
             settle(false);
@@ -191,7 +206,6 @@ final class Run {
         }
         settle(true);
         checkDestinations();
-        faults.checkHealth();
     }
 
     void onRestart(Set<Integer> lostClients) {

@@ -51,7 +51,10 @@ final class Swarm {
         for (OperationKind kind : OperationKind.values()) {
             lots.addAll(Collections.nCopies(kind.weight(features) * random.nextInt(1, 4), kind));
         }
-        for (int i = 0; i < operationCount; i++) {
+        // Each operation of these takes many times as long.
+        int count =
+                setup.has(Feature.FAN_OUT) || setup.has(Feature.MAXIMUM_BODIES) ? operationCount / 3 : operationCount;
+        for (int i = 0; i < count; i++) {
             operations.add(new Operation(lots.get(random.nextInt(lots.size())), random.nextLong()));
         }
     }

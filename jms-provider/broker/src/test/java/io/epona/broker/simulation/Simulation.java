@@ -44,6 +44,7 @@ final class Simulation implements FaultDriver {
     private final List<Delivery> deliveries = new ArrayList<>();
     private long lastId;
     private boolean hasCrashed;
+    private boolean areSettingsChanged;
 
     Simulation(BrokerSetup setup, Coverage coverage) {
         this.setup = setup;
@@ -97,12 +98,18 @@ final class Simulation implements FaultDriver {
     }
 
     List<Delivery> takeDeliveries() {
-        // A schedule whose destination was missing tries again every second.
-        boolean isPolling = setup.has(Feature.SCHEDULES) && setup.has(Feature.NO_AUTO_CREATE);
+        // A schedule whose destination was missing tries again every second, and so does a limit that could not
+        // dead-letter.
+        boolean isPolling = areSettingsChanged || setup.has(Feature.SCHEDULES) && setup.has(Feature.NO_AUTO_CREATE);
+        areSettingsChanged = false;
         broker.idle(isPolling ? CLOCK_CHECK_MS : SETTLE_MS);
         List<Delivery> taken = List.copyOf(deliveries);
         deliveries.clear();
         return taken;
+    }
+
+    void onSettingsChanged() {
+        areSettingsChanged = true;
     }
 
     void settle() {
@@ -226,11 +233,18 @@ final class Simulation implements FaultDriver {
 
     @Override
     public void dropSocket(int client) {
-        // The broker may notice only when the client is back.
-        if (broker.random().nextBoolean()) {
-            clients.get(client).wire.breakOff();
+        WireApplication application = clients.get(client);
+        switch (broker.random().nextInt(3)) {
+            case 0 -> application.wire.breakOff();
+            case 1 -> {
+                application.session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE).sendDamaged(broker.random());
+                broker.await(() -> application.wire.disconnection() != null, "disconnection for a wrong checksum");
+            }
+            default -> {
+                // The broker notices only when the client is back.
+            }
         }
-        resume(List.of(clients.get(client)), List.of());
+        resume(List.of(application), List.of());
     }
 
     @Override

@@ -87,6 +87,7 @@ final class WireAdmin implements AdminDriver {
                 .force(WireConnection.flag(isForced))
                 .name(destination.name())
                 .limit());
+        simulation.onSettingsChanged();
         if (!closed.isEmpty()) {
             simulation.settle();
             simulation.forgetConsumers(consumer -> closed.contains(consumer.id));
@@ -97,6 +98,7 @@ final class WireAdmin implements AdminDriver {
 
     @Override
     public Result setProperties(Address destination, Map<String, String> changes) {
+        simulation.onSettingsChanged();
         wire.coverage().properties.addAll(changes.keySet());
         return ask(request -> {
             SetPropertiesEncoder frame = new SetPropertiesEncoder()

@@ -23,13 +23,18 @@ import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchEncoder;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Body;
 import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Labels;
+import io.epona.testing.driver.Message;
 import io.epona.testing.driver.Result;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -142,10 +147,23 @@ final class WireSession {
     }
 
     private void write(byte[] message, boolean isTransacted, long sequence) {
-        wire.await(() -> credit > 0, "producer credit");
-        credit -= message.length;
         // Older clients send no checksum.
         int checksum = id.client() == 1 ? MessageChecksum.NONE : MessageChecksum.of(message, 0, message.length);
+        write(message, isTransacted, sequence, checksum);
+    }
+
+    /** Sends a message of which a bit has changed on the way. It is never sent again, so it must never appear. */
+    void sendDamaged(Random random) {
+        byte[] message = WireMessages.encode(new Message(
+                "damaged", Address.queue("damaged"), true, 0, 0, 0, Labels.NONE, new Body(0, random.nextInt(100))));
+        int checksum = MessageChecksum.of(message, 0, message.length);
+        message[random.nextInt(message.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        write(message, false, lastSequence + 1, checksum);
+    }
+
+    private void write(byte[] message, boolean isTransacted, long sequence, int checksum) {
+        wire.await(() -> credit > 0, "producer credit");
+        credit -= message.length;
         wire.write(new SendEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .session(number())
