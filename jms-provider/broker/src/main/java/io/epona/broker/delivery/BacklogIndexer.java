@@ -16,6 +16,9 @@ import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
 public final class BacklogIndexer implements BacklogIndex.Source {
+    /** A burst of more than a thousand messages in a millisecond takes their numbers up to about so far ahead of the clock. */
+    private static final long BURST_MS = 100;
+
     /** How many older entries one run scans, of all queues together. */
     private static final int SCAN_LIMIT = 1_000;
 
@@ -98,7 +101,7 @@ public final class BacklogIndexer implements BacklogIndex.Source {
     public long arrivalOnRelease(long dueMs) {
         long nowMs = clock.time();
         // Numbers are ahead of a clock that was set back, and cannot be compared with due times then.
-        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs;
+        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs + BURST_MS;
         return dueMs > nowMs || isClockBehind ? publisher.takeNumber() : arrivalAt(dueMs);
     }
 
