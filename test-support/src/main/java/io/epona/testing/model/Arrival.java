@@ -17,6 +17,9 @@ final class Arrival {
     /** 0 if it never had to wait. */
     long dueMs;
 
+    /** Whether the broker may have left out the mark that {@link #isReplayed} stands for. */
+    boolean isMarkOptional;
+
     boolean isCancelled;
     /** Whether the log must have it; else it may. */
     boolean isLogged;

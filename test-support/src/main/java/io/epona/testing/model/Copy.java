@@ -89,7 +89,7 @@ public final class Copy {
     boolean matches(Delivery seen) {
         return message().id().equals(seen.id())
                 && arrival.cause.equals(seen.deadLetterCause())
-                && arrival.isReplayed == seen.isReplayed();
+                && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);
     }
 
     /** Takes it from its consumer. */

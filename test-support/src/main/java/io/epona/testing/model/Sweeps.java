@@ -54,7 +54,9 @@ public final class Sweeps {
             Message moved = copy.message().movedTo(target, copy.message().expirationMs());
             long dueMs = copy.isWaiting() ? copy.dueMs : 0;
             copy.remove();
-            topology.publish(new Arrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs), null);
+            Arrival arrival = new Arrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
+            arrival.isMarkOptional = copy.arrival.isMarkOptional;
+            topology.publish(arrival, null);
         }
         return taken.size();
     }

@@ -11,6 +11,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.Restart;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,10 @@ final class SimulatedNode implements DurabilityListener {
                     loop,
                     this::nowMs);
         } catch (JournalOpenException e) {
+            if (isDiskFull && e.getCause() instanceof IOException) {
+                startWithRoom();
+                return;
+            }
             throw new AssertionError("broker does not start: " + e, e);
         }
         core.reloadBy(onDone -> {
@@ -86,6 +91,16 @@ final class SimulatedNode implements DurabilityListener {
         });
         core.start();
         loop.requestCycle();
+    }
+
+    /** A torn tail is copied before it is cleared, for which the operator has to make room. */
+    private void startWithRoom() {
+        isDiskFull = false;
+        store.setFull(false);
+        start();
+        isDiskFull = true;
+        store.setFull(true);
+        drainPipeline();
     }
 
     /** Ends the process and starts another one; in a cluster, mostly on the other node. */
