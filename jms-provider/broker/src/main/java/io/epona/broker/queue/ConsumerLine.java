@@ -7,6 +7,9 @@ import java.util.List;
 
 /** The consumers of a queue that can take a message, in the order of their turns, and how they get them. */
 final class ConsumerLine {
+    /** How long a damaged message waits; the quarantine takes it long before, unless the disk is full. */
+    private static final long DAMAGED_DELAY_MS = 1_000;
+
     private final Lane[] lanes;
     private final Runnable onWork;
     /** Who stands in line; null if nobody does, or there is {@link #line}. */
@@ -344,7 +347,8 @@ final class ConsumerLine {
 
     private boolean handOut(Turn turn, QueueConsumer consumer, EntryChunk chunk, int index) {
         turn.use();
-        if (turn.delayIfDamaged(chunk, index)) {
+        if (turn.isDamaged(chunk, index)) {
+            MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
             return true;
         }
         if (groups != null) {
@@ -374,7 +378,7 @@ final class ConsumerLine {
     private Lane laneWithReady(Turn turn) {
         for (int priority = lanes.length - 1; priority >= 0; priority--) {
             Lane lane = lanes[priority];
-            if (lane != null && lane.findReady(turn)) {
+            if (lane != null && lane.findReady(turn.visibility())) {
                 return lane;
             } else if (lane != null && lane.isHidden()) {
                 turn.noteHidden();

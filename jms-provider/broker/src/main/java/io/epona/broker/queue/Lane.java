@@ -197,20 +197,20 @@ final class Lane {
     /**
      * Looks for the next message to hand out, which {@link #foundChunk()} and {@link #foundIndex()} then name.
      *
-     * @param turn knows which messages are not yet visible
+     * @param visibility knows which messages are not yet visible
      */
-    boolean findReady(Turn turn) {
+    boolean findReady(Visibility visibility) {
         boolean isAtReady = moveCursorToReady();
         long cursorNumber = isAtReady ? cursorChunk.number(cursorIndex) : Long.MAX_VALUE;
         while (hasReturned() && returned.peek() < cursorNumber) {
             if (find(returned.peek()) && foundChunk.state(foundIndex) == EntryState.READY) {
                 // What was passed over because it was delayed may be due before it is durable.
-                isHidden = turn.hides(foundChunk, foundIndex);
+                isHidden = visibility.hides(foundChunk.position(foundIndex), foundChunk.number(foundIndex));
                 return !isHidden;
             }
             returned.removeFirst();
         }
-        isHidden = isAtReady && turn.hides(cursorChunk, cursorIndex);
+        isHidden = isAtReady && visibility.hides(cursorChunk.position(cursorIndex), cursorChunk.number(cursorIndex));
         if (foundChunk != cursorChunk) {
             // To write what is there already would be work for the garbage collector.
             foundChunk = cursorChunk;

@@ -5,13 +5,9 @@ package io.epona.broker.queue;
  * queues, one after the other.
  */
 public final class Turn {
-    /** How long a damaged message waits; the quarantine takes it long before, unless the disk is full. */
-    private static final long DAMAGED_DELAY_MS = 1_000;
-
     private final ScanBudget budget = new ScanBudget();
     private final EntryFilter isIntact;
-    private long durablePosition;
-    private long firstWithheld;
+    private final Visibility visibility = new Visibility();
     private long nowMs;
     private int limit;
     private EntryVisitor onExpired;
@@ -39,7 +35,7 @@ public final class Turn {
      * @return this
      */
     public Turn begin(long newDurablePosition, long newNowMs, int newLimit, int sharers, EntryVisitor newOnExpired) {
-        durablePosition = newDurablePosition;
+        visibility.hideFromPosition(newDurablePosition);
         nowMs = newNowMs;
         limit = newLimit;
         if (onExpired != newOnExpired) {
@@ -54,7 +50,11 @@ public final class Turn {
     }
 
     long durablePosition() {
-        return durablePosition;
+        return visibility.durablePosition();
+    }
+
+    Visibility visibility() {
+        return visibility;
     }
 
     long nowMs() {
@@ -63,12 +63,12 @@ public final class Turn {
 
     /** Messages from a number on are not yet visible either. */
     void withhold(long newFirstWithheld) {
-        firstWithheld = newFirstWithheld;
+        visibility.hideFromNumber(newFirstWithheld);
     }
 
     /** Whether a message must not be seen yet, because it or what put it there is not durable. */
     boolean hides(EntryChunk chunk, int index) {
-        return chunk.position(index) >= durablePosition || chunk.number(index) >= firstWithheld;
+        return visibility.hides(chunk.position(index), chunk.number(index));
     }
 
     ScanBudget budget() {
@@ -94,13 +94,9 @@ public final class Turn {
         return true;
     }
 
-    /** Takes a message out of the way if it is damaged; whether it is. */
-    boolean delayIfDamaged(EntryChunk chunk, int index) {
-        if (isIntact.matches(chunk, index)) {
-            return false;
-        }
-        MessageQueue.of(chunk).delay(chunk, index, nowMs + DAMAGED_DELAY_MS);
-        return true;
+    /** Checks a message right before its delivery; a damaged one is reported for quarantine. */
+    boolean isDamaged(EntryChunk chunk, int index) {
+        return !isIntact.matches(chunk, index);
     }
 
     /** There is a message that is not durable yet. */

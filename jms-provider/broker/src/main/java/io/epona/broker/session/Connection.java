@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
@@ -77,6 +78,11 @@ public final class Connection {
 
     Population population() {
         return population;
+    }
+
+    /** Rejects something that ends with this connection if it exceeds the heap budget and its reserve. */
+    void admit(long bytes) throws RefusedException {
+        population.admit(user(), peer(), bytes);
     }
 
     /** Null for none. */
@@ -216,7 +222,7 @@ public final class Connection {
                 throw new ViolationException(
                         ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
             }
-            population.admitSession(this);
+            admit(HeapSizes.SESSION);
             session = new ClientSession(service, this, number, producerId);
             sessions.put(number, session);
             population.addSessions(1);

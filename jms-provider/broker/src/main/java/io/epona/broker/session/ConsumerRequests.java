@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
@@ -227,7 +228,7 @@ public final class ConsumerRequests {
 
     private ClientConsumer add(Connection connection, ClientSession session, OpenRequest request)
             throws RefusedException {
-        connection.population().admitConsumer(connection, request.kind().isTopic(), request.selector());
+        admitConsumer(connection, request.kind().isTopic(), request.selector());
         ClientConsumer.Source source = source(connection, request);
         QueueName name = source.queue().fullName();
         source.queue()
@@ -235,6 +236,16 @@ public final class ConsumerRequests {
                         .properties(name.destination(), name.isTopic())
                         .isExclusive());
         return connection.addConsumer(session, request.consumer(), source, request.isResumed());
+    }
+
+    /** Charges a consumer to the heap budget before anything is made for it. One of a topic may get a subscription of its own. */
+    private static void admitConsumer(Connection connection, boolean isOfTopic, String selector)
+            throws RefusedException {
+        if (connection.consumerCount() >= CoreSettings.MAX_PER_CONNECTION) {
+            throw new ViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
+        }
+        connection.admit(HeapSizes.CONSUMER + HeapSizes.ofSelector(selector) + (isOfTopic ? HeapSizes.DESTINATION : 0));
     }
 
     private Selector validate(Connection connection, OpenRequest request) throws RefusedException {

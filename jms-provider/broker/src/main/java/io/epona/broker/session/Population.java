@@ -1,12 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapBudget.Use;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
-import io.epona.broker.agent.ViolationException;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
@@ -49,25 +47,9 @@ final class Population {
         }
     }
 
-    /** Likewise a session. */
-    void admitSession(Connection connection) throws RefusedException {
-        admit(connection, HeapSizes.SESSION);
-    }
-
-    /** Likewise a consumer, before anything is made for it. One of a topic may get a subscription of its own. */
-    void admitConsumer(Connection connection, boolean isOfTopic, String selector) throws RefusedException {
-        if (connection.consumerCount() >= CoreSettings.MAX_PER_CONNECTION) {
-            throw new ViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
-        }
-        admit(
-                connection,
-                HeapSizes.CONSUMER + HeapSizes.ofSelector(selector) + (isOfTopic ? HeapSizes.DESTINATION : 0));
-    }
-
-    /** Likewise anything else that ends with its connection. */
-    void admit(Connection connection, long bytes) throws RefusedException {
-        heap.charge(use(connection.user(), connection.peer()), bytes);
+    /** Likewise anything that ends with a connection. */
+    void admit(User user, Peer peer, long bytes) throws RefusedException {
+        heap.charge(use(user, peer), bytes);
     }
 
     void addSessions(int count) {

@@ -32,7 +32,7 @@ public final class TemporaryRequests {
         }
         DestinationName.check(name);
         if (all().find(name, isQueue) == null) {
-            connection.population().admit(connection, HeapSizes.ofDestination(name));
+            connection.admit(HeapSizes.ofDestination(name));
         }
         connection.temporaries().add(all().create(connection.sender(), name, isQueue));
     }

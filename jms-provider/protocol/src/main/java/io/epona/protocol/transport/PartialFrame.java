@@ -14,7 +14,7 @@ final class PartialFrame {
 
     private static final int NO_MARK = -1;
 
-    private final TcpSocket socket;
+    private final Source socket;
     /** Null on a socket without one. */
     private final InboundBudget budget;
 
@@ -28,7 +28,16 @@ final class PartialFrame {
     private int unreserved;
     private int mark = NO_MARK;
 
-    PartialFrame(TcpSocket socket, InboundBudget budget) {
+    /** The socket that the frame comes from. */
+    interface Source {
+        /** Reading is to resume, or to pause. */
+        void onReadingChanged(boolean isReading);
+
+        /** Closes the socket to free its memory. */
+        void evict(String reason);
+    }
+
+    PartialFrame(Source socket, InboundBudget budget) {
         this.socket = socket;
         this.budget = budget;
     }

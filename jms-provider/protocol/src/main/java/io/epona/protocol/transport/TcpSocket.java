@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * one link, number 0. The client may open more, with growing numbers; a {@linkplain SocketWriter mark} then says whose the
  * frames after it are.
  */
-final class TcpSocket extends ChannelInboundHandlerAdapter {
+final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFrame.Source {
     private static final Logger LOGGER = LoggerFactory.getLogger(TcpSocket.class);
 
     /** So many frames are seen at once before they are handed over: what is fetched for them must not drive out each other. */
@@ -69,10 +69,10 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
 
     private volatile Channel channel;
 
-    TcpSocket(boolean isClient, Transports.Endpoint endpoint) {
+    TcpSocket(boolean isClient, Function<FrameLink, FrameListener> listeners, TransportBudgets budgets) {
         this.isClient = isClient;
-        this.listeners = endpoint.listeners();
-        this.budgets = endpoint.budgets();
+        this.listeners = listeners;
+        this.budgets = budgets;
         this.partial = new PartialFrame(this, budgets == null ? null : budgets.inbound());
     }
 
@@ -398,7 +398,8 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
     }
 
     /** The socket is read from as long as no link objects. */
-    void onReadingChanged(boolean isReading) {
+    @Override
+    public void onReadingChanged(boolean isReading) {
         pausedCount += isReading ? -1 : 1;
         channel.config().setAutoRead(pausedCount == 0);
     }
@@ -437,7 +438,8 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the socket to free its memory. The client reconnects and resumes. */
-    void evict(String reason) {
+    @Override
+    public void evict(String reason) {
         LOGGER.warn("socket closed: peer={} reason={}", remoteAddress(), reason);
         drop();
     }

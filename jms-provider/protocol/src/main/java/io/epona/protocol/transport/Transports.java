@@ -141,7 +141,11 @@ public final class Transports {
                         engine,
                         task -> BareThreads.newThread(task, "epona-client-tls").start());
                 tls.setHandshakeTimeoutMillis(timeoutMs);
-                channel.pipeline().addLast(tls, new TlsOpening(tls, new TcpSocket(true, endpoint), outcome));
+                channel.pipeline()
+                        .addLast(
+                                tls,
+                                new TlsOpening(
+                                        tls, new TcpSocket(true, endpoint.listeners(), endpoint.budgets()), outcome));
             }
         };
         // Not a channel that other threads write to: they would do so past the encryption.
@@ -219,7 +223,7 @@ public final class Transports {
 
         @Override
         protected void initChannel(Channel channel) {
-            TcpSocket socket = new TcpSocket(isClient, endpoint);
+            TcpSocket socket = new TcpSocket(isClient, endpoint.listeners(), endpoint.budgets());
             if (tls != null) {
                 channel.pipeline().addLast(new TlsEntrance(tls, socket));
             }
