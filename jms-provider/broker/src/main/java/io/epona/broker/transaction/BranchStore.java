@@ -89,7 +89,8 @@ public final class BranchStore implements Recorded {
     /** Notes where the journal says that a branch is prepared: from one effect to another. */
     public void recordedAt(Branch branch, long first, long last) {
         leaveRecorded(branch);
-        branch.recordedAt(first, last - first + LAST_RECORD_LENGTH);
+        // The records of a checkpoint have no positions that would tell their length.
+        branch.recordedAt(first, Math.max(last - first, branch.work().memoryLength()) + LAST_RECORD_LENGTH);
         recorded.add(branch);
         recordedLength += branch.recordedLength();
     }
