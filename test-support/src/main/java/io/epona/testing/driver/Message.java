@@ -19,6 +19,11 @@ public record Message(
     public static final String ID = "id";
     public static final int DEFAULT_PRIORITY = 4;
 
+    /** Whether a restart may lose it, wherever it is. */
+    public boolean isVolatile() {
+        return !isPersistent || destination.isTemporary();
+    }
+
     public Message asPersistent() {
         return new Message(id, destination, true, priority, deliveryTimeMs, expirationMs, labels, body);
     }

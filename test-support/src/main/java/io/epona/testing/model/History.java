@@ -97,6 +97,7 @@ public final class History {
         }
         lacking.stream()
                 .skip(Math.max(0, lacking.size() - limit))
-                .forEach(arrival -> topology.add(arrival.repeated(), subscription));
+                .map(arrival -> topology.add(arrival.repeated(), subscription))
+                .forEach(copy -> copy.arrivalMs = Math.max(copy.arrival.timeMs, copy.dueMs));
     }
 }

@@ -131,6 +131,7 @@ public final class ReferenceModel {
             consumer.held().forEach(consumers::giveBack);
         }
         topology.delete(address);
+        transactions.onDeleted(address);
         disconnected.forEach(this::resume);
     }
 

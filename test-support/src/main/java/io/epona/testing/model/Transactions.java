@@ -34,6 +34,7 @@ public final class Transactions {
     private final Map<SessionId, List<Send>> open = new LinkedHashMap<>();
     private final Map<String, Branch> prepared = new LinkedHashMap<>();
     private final Set<String> uncommittable = new HashSet<>();
+    private final Set<Address> deletedWhilePrepared = new HashSet<>();
     private final List<String> unasked = new ArrayList<>();
 
     /** @param target the incarnation that it was sent to; null if there was none */
@@ -178,6 +179,17 @@ public final class Transactions {
         topology.publish(new Arrival(moved, "undecided", false, message.deliveryTimeMs()), null);
     }
 
+    /** Whether a prepared branch has sent to a destination of this name that was deleted since. */
+    public boolean isPreparedForFormer(Address destination) {
+        return isPreparedFor(destination) && deletedWhilePrepared.contains(destination);
+    }
+
+    void onDeleted(Address destination) {
+        if (isPreparedFor(destination)) {
+            deletedWhilePrepared.add(destination);
+        }
+    }
+
     /** Whether a prepared branch will send to the destination. */
     public boolean isPreparedFor(Address destination) {
         return prepared.values().stream()
@@ -185,10 +197,10 @@ public final class Transactions {
                 .anyMatch(message -> message.destination().equals(destination));
     }
 
-    /** A prepared branch may or may not keep its non-persistent messages over a restart. */
+    /** A prepared branch may or may not keep its volatile messages over a restart. */
     void onRestart() {
         prepared.forEach((id, branch) -> {
-            if (branch.sent().stream().anyMatch(message -> !message.isPersistent())) {
+            if (branch.sent().stream().anyMatch(Message::isVolatile)) {
                 uncommittable.add(id);
             }
         });

@@ -40,7 +40,9 @@ final class AdminSteps {
                 : sources.get(0).isIdle()
                         && sources.get(0).size() == 0
                         && !run.model.transactions().isPreparedFor(destination);
-        if (!consumers.isEmpty() && !run.has(Feature.DELETION_IN_USE) && isForced) {
+        // A prepared branch may or may not count that has sent to an earlier queue of this name.
+        boolean isOpen = run.model.transactions().isPreparedForFormer(destination);
+        if (isForced ? !consumers.isEmpty() && !run.has(Feature.DELETION_IN_USE) : isOpen) {
             return;
         }
         run.note("delete " + destination + (isForced ? " by force" : ""));

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -76,10 +77,12 @@ public final class ModelCheck {
 
     /** @throws AssertionError if the broker departs from the model */
     public void run(long seed) {
-        Swarm swarm = new Swarm(seed, supported, operationCount);
-        Outcome outcome = run(swarm, swarm.operations());
+        SplittableRandom random = new SplittableRandom(seed);
+        Swarm swarm = new Swarm(seed, supported, random);
+        List<Operation> operations = Operation.draw(swarm.setup(), random, operationCount);
+        Outcome outcome = run(swarm, operations);
         if (outcome.cause() != null) {
-            Outcome shortest = shrink(swarm, outcome);
+            Outcome shortest = shrink(swarm, operations, outcome);
             throw new AssertionError(
                     "rerun with -Depona.seed=" + seed + "\n" + swarm.setup() + "\n"
                             + String.join("\n", shortest.trace()) + "\n" + shortest.cause(),
@@ -89,8 +92,10 @@ public final class ModelCheck {
 
     /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
     public List<String> trace(long seed) {
-        Swarm swarm = new Swarm(seed, supported, operationCount);
-        return run(swarm, swarm.operations()).trace();
+        SplittableRandom random = new SplittableRandom(seed);
+        Swarm swarm = new Swarm(seed, supported, random);
+        List<Operation> operations = Operation.draw(swarm.setup(), random, operationCount);
+        return run(swarm, operations).trace();
     }
 
     private Outcome run(Swarm swarm, List<Operation> operations) {
@@ -119,9 +124,9 @@ public final class ModelCheck {
     }
 
     /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
-    private Outcome shrink(Swarm swarm, Outcome failure) {
+    private Outcome shrink(Swarm swarm, List<Operation> all, Outcome failure) {
         Outcome shortest = failure;
-        List<Operation> operations = swarm.operations().subList(0, failure.doneCount());
+        List<Operation> operations = all.subList(0, failure.doneCount());
         int runsLeft = shrinkRuns;
         for (int length = operations.size() / 2; length > 0 && runsLeft > 0; ) {
             int before = operations.size();

@@ -1,7 +1,30 @@
 package io.epona.testing.scenario;
 
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Feature;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+
 /**
  * One step of a run. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of a run can be
  * run, too.
  */
-record Operation(OperationKind kind, long seed) {}
+record Operation(OperationKind kind, long seed) {
+    /** Draws the operations of a run. Each run favours some kinds over others. */
+    static List<Operation> draw(BrokerSetup setup, SplittableRandom random, int operationCount) {
+        List<Operation> operations = new ArrayList<>();
+        List<OperationKind> lots = new ArrayList<>();
+        for (OperationKind kind : OperationKind.values()) {
+            lots.addAll(Collections.nCopies(kind.weight(setup.features()) * random.nextInt(1, 4), kind));
+        }
+        // Each operation of these takes many times as long.
+        int count =
+                setup.has(Feature.FAN_OUT) || setup.has(Feature.MAXIMUM_BODIES) ? operationCount / 3 : operationCount;
+        for (int i = 0; i < count; i++) {
+            operations.add(new Operation(lots.get(random.nextInt(lots.size())), random.nextLong()));
+        }
+        return operations;
+    }
+}

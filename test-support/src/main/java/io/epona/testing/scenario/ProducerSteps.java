@@ -76,7 +76,7 @@ final class ProducerSteps {
     }
 
     static boolean isVolatile(List<Message> messages) {
-        return messages.stream().anyMatch(message -> !message.isPersistent());
+        return messages.stream().anyMatch(Message::isVolatile);
     }
 
     /** A send waits at a paused or full destination, until an administrator lifts the restriction. */

@@ -3,8 +3,6 @@ package io.epona.testing.scenario;
 import io.epona.testing.driver.Address;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +10,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** What one seed stands for: features, names and operations. */
+/** What one seed stands for: features and names. */
 final class Swarm {
     private static final int MAX_NAME_LENGTH = 1024;
 
@@ -32,10 +30,8 @@ final class Swarm {
     private final BrokerSetup setup;
     private final List<Address> queues;
     private final List<Address> topics;
-    private final List<Operation> operations = new ArrayList<>();
 
-    Swarm(long seed, Set<Feature> supported, int operationCount) {
-        SplittableRandom random = new SplittableRandom(seed);
+    Swarm(long seed, Set<Feature> supported, SplittableRandom random) {
         Set<Feature> features = drawFeatures(random, supported);
         setup = new BrokerSetup(seed, features, PropertyDraw.patternSettings(features, random));
         boolean isLong = setup.has(Feature.LONG_NAMES);
@@ -47,16 +43,6 @@ final class Swarm {
                 .limit(setup.has(Feature.TOPICS) ? random.nextInt(1, 4) : 0)
                 .map(name -> Address.topic(isLong ? longest(name) : name))
                 .toList();
-        List<OperationKind> lots = new ArrayList<>();
-        for (OperationKind kind : OperationKind.values()) {
-            lots.addAll(Collections.nCopies(kind.weight(features) * random.nextInt(1, 4), kind));
-        }
-        // Each operation of these takes many times as long.
-        int count =
-                setup.has(Feature.FAN_OUT) || setup.has(Feature.MAXIMUM_BODIES) ? operationCount / 3 : operationCount;
-        for (int i = 0; i < count; i++) {
-            operations.add(new Operation(lots.get(random.nextInt(lots.size())), random.nextLong()));
-        }
     }
 
     private static Set<Feature> drawFeatures(SplittableRandom random, Set<Feature> supported) {
@@ -98,9 +84,5 @@ final class Swarm {
 
     List<Address> topics() {
         return topics;
-    }
-
-    List<Operation> operations() {
-        return operations;
     }
 }
