@@ -122,8 +122,10 @@ final class ConsumerSteps {
     /** Creates many durable subscriptions of one topic, once. */
     static void fanOut(Run run) {
         Address topic = run.swarm.topics().get(0);
-        int count = run.pick(FAN_OUTS);
-        if (!run.topology.isUsable(topic) || run.topology.sources().size() > FAN_OUTS.get(0)) {
+        // Each subscription may dead-letter a copy of its own, and the simulated disk is in the heap.
+        boolean isBulky = run.has(Feature.BYTE_LIMITS) || run.has(Feature.LARGE_BODIES);
+        int count = isBulky ? FAN_OUTS.get(0) : run.pick(FAN_OUTS);
+        if (!run.topology.isUsable(topic) || run.topology.sources().size() >= FAN_OUTS.get(0)) {
             return;
         }
         run.note("create " + count + " durable subscriptions of " + topic);
