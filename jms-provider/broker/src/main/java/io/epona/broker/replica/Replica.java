@@ -42,7 +42,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     /** The term to lead as soon as the standby's owner has noticed. */
     private long electedTerm = NOT_ELECTED;
     /** Null unless the node leads. */
-    private ReplicatedJournal leading;
+    private volatile ReplicatedJournal leading;
 
     private DurabilityListener broker;
     private Place place = Place.START;
@@ -92,11 +92,14 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
     }
 
-    /** Hears of this node's files alone: that they are written, which nobody waits for, or cannot be. */
+    /** Hears of this node's files alone: that they are written, which ends backpressure, or cannot be. */
     private final class FilesListener implements DurabilityListener {
         @Override
         public void onDurable(long position) {
-            // What counts is what the nodes agree on.
+            ReplicatedJournal journal = leading;
+            if (journal != null) {
+                journal.onWritten();
+            }
         }
 
         @Override

@@ -51,6 +51,7 @@ final class ReplicatedJournal implements Journal {
     private volatile long durablePosition;
     private volatile long logPosition;
     private volatile boolean isDeposed;
+    private volatile boolean isDiskAwaited;
     private boolean isClosed;
 
     /** A batch that was proposed, and where it ends here. */
@@ -217,7 +218,20 @@ final class ReplicatedJournal implements Journal {
 
     @Override
     public boolean isSaturated() {
+        if (!files.isSaturated()) {
+            return false;
+        }
+        isDiskAwaited = true;
+        // The writer may have caught up before it could see the flag.
         return files.isSaturated();
+    }
+
+    /** Wakes a broker that waits for its own disk, which may be slower than the quorum. On the journal's thread. */
+    void onWritten() {
+        if (isDiskAwaited) {
+            isDiskAwaited = false;
+            listener.onDurable(durablePosition);
+        }
     }
 
     @Override

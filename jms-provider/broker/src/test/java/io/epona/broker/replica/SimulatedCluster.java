@@ -37,11 +37,14 @@ public final class SimulatedCluster implements Agreement {
     /** A node opens its files, follows until it has all that was committed, and is elected. */
     public Journal takeOver(SimulatedStore store, RecoveryHandler broker, DurabilityListener listener)
             throws JournalOpenException {
+        leader = null;
         Progress progress = new Progress(broker, new LogMarks(store.config().segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal files = store.open(progress, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
-                // What counts is what is committed.
+                if (leader != null) {
+                    leader.onWritten();
+                }
             }
 
             @Override
