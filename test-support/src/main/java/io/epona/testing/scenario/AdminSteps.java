@@ -29,9 +29,12 @@ final class AdminSteps {
 
     static void delete(Run run) {
         Address destination = run.existing(address -> true);
-        if (destination == null) {
-            return;
+        if (destination != null) {
+            delete(run, destination);
         }
+    }
+
+    static void delete(Run run, Address destination) {
         boolean isForced = !run.oneIn(3);
         List<Receiver> consumers = run.model.consumersOf(destination);
         List<Source> sources = run.topology.ownSourcesOf(destination);
@@ -160,6 +163,8 @@ final class AdminSteps {
             Result result = run.crashable(false, () -> run.admin.createSchedule(schedule));
             run.expect(true, run.hasCrashed() ? Result.ACCEPTED : result);
             run.model.schedules().add(schedule);
+            run.verify();
+            run.admin.readReports(destination, null);
         }
     }
 

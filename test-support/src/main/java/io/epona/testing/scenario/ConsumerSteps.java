@@ -107,19 +107,26 @@ final class ConsumerSteps {
                 ConsumerSpec.NOW);
     }
 
-    private static void open(Run run, ConsumerSpec spec) {
+    /** A consumer of all messages, with a durable subscription of its own. */
+    static ConsumerSpec durable(Run run, Address topic, String prefix, long fromMs) {
+        int id = run.nextId();
+        SessionId session = new SessionId(0, SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        return new ConsumerSpec(
+                id, session, topic, Selector.ALL, ConsumerSpec.Kind.SHARED_DURABLE, prefix + id, false, 0, fromMs);
+    }
+
+    /** Null if it is not opened. */
+    static Receiver open(Run run, ConsumerSpec spec) {
         if (run.model.consumers().createsTopicInVain(spec)) {
-            return;
+            return null;
         }
         run.note("open " + spec);
         boolean canOpen = run.model.consumers().canOpen(spec);
         run.expect(canOpen, run.clients.open(spec));
-        if (canOpen) {
-            run.model.open(spec);
-        }
+        return canOpen ? run.model.open(spec) : null;
     }
 
-    /** Creates many durable subscriptions of one topic, once. */
+    /** Creates many durable subscriptions of one topic, once, and has compaction deal with messages that they share. */
     static void fanOut(Run run) {
         Address topic = run.swarm.topics().get(0);
         // Each subscription may dead-letter a copy of its own, and the simulated disk is in the heap.
@@ -129,22 +136,17 @@ final class ConsumerSteps {
             return;
         }
         run.note("create " + count + " durable subscriptions of " + topic);
-        SessionId session = new SessionId(0, SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         for (int i = 0; i < count; i++) {
-            int id = run.nextId();
-            ConsumerSpec spec = new ConsumerSpec(
-                    id,
-                    session,
-                    topic,
-                    Selector.ALL,
-                    ConsumerSpec.Kind.SHARED_DURABLE,
-                    FAN_OUT_PREFIX + id,
-                    false,
-                    0,
-                    ConsumerSpec.NOW);
+            ConsumerSpec spec = durable(run, topic, FAN_OUT_PREFIX, ConsumerSpec.NOW);
             run.expect(true, run.clients.open(spec));
-            run.clients.close(id, List.of());
+            run.clients.close(spec.id(), List.of());
             run.model.consumers().close(run.model.open(spec), List.of());
+        }
+        run.verify();
+        ProducerSteps.sendTo(run, topic);
+        if (run.has(Feature.VIRTUAL_TIME)) {
+            run.verify();
+            ProducerSteps.turnLogOver(run);
         }
     }
 
@@ -236,9 +238,12 @@ final class ConsumerSteps {
 
     static void unsubscribe(Run run) {
         Source subscription = durableSubscription(run, source -> true);
-        if (subscription == null) {
-            return;
+        if (subscription != null) {
+            unsubscribe(run, subscription);
         }
+    }
+
+    static void unsubscribe(Run run, Source subscription) {
         ConsumerSpec terms = subscription.terms();
         run.note("unsubscribe " + subscription);
         Supplier<Result> call = () -> run.clients.unsubscribe(terms.session().client(), terms.subscription());

@@ -11,6 +11,7 @@ import io.epona.testing.model.Source;
 import io.epona.testing.model.Topology;
 import io.epona.testing.model.Violation;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Reads the past. Without retention the broker may report a gap, but what it delivers must be exact. */
@@ -81,11 +82,15 @@ final class HistorySteps {
     }
 
     static void seek(Run run) {
-        long fromMs = run.oneIn(5) ? ConsumerSpec.NOW : point(run);
+        seek(run, run.oneIn(5) ? ConsumerSpec.NOW : point(run), topic -> true);
+    }
+
+    static void seek(Run run, long fromMs, Predicate<Address> isWanted) {
         Source subscription = ConsumerSteps.durableSubscription(
                 run,
-                source -> fromMs == ConsumerSpec.NOW
-                        || isReadable(run, source.address(), fromMs) && isCountable(run, source.address()));
+                source -> isWanted.test(source.address())
+                        && (fromMs == ConsumerSpec.NOW
+                                || isReadable(run, source.address(), fromMs) && isCountable(run, source.address())));
         if (subscription == null) {
             return;
         }
@@ -112,15 +117,20 @@ final class HistorySteps {
 
     static void subscribe(Run run) {
         long fromMs = point(run);
-        Address topic = run.existing(
-                address -> address.isTopic() && isReadable(run, address, fromMs) && isCountable(run, address));
-        if (topic == null) {
-            return;
+        Address topic = run.existing(address -> canSubscribe(run, address, fromMs));
+        if (topic != null) {
+            subscribe(run, ConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs));
         }
-        ConsumerSpec spec = ConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs);
+    }
+
+    static boolean canSubscribe(Run run, Address address, long fromMs) {
+        return address.isTopic() && isReadable(run, address, fromMs) && isCountable(run, address);
+    }
+
+    static void subscribe(Run run, ConsumerSpec spec) {
         run.note("open " + spec);
-        if (isDone(run, topic, fromMs, run.clients.open(spec))) {
-            catchUp(run, run.model.open(spec).source(), fromMs);
+        if (isDone(run, spec.destination(), spec.fromMs(), run.clients.open(spec))) {
+            catchUp(run, run.model.open(spec).source(), spec.fromMs());
         }
     }
 

@@ -22,7 +22,11 @@ record Operation(OperationKind kind, long seed) {
         // Each operation of these takes many times as long.
         int count =
                 setup.has(Feature.FAN_OUT) || setup.has(Feature.MAXIMUM_BODIES) ? operationCount / 3 : operationCount;
-        for (int i = 0; i < count; i++) {
+        // Later on, messages that wait mostly keep the log longer than the retention does.
+        if (OperationKind.OUTGROW_RETENTION.weight(setup.features()) > 0 && random.nextInt(3) > 0) {
+            operations.add(new Operation(OperationKind.OUTGROW_RETENTION, random.nextLong()));
+        }
+        while (operations.size() < count) {
             operations.add(new Operation(lots.get(random.nextInt(lots.size())), random.nextLong()));
         }
         return operations;

@@ -40,6 +40,8 @@ enum OperationKind {
     SEEK(3, HistorySteps::seek, Feature.HISTORY, Feature.TOPICS),
     SUBSCRIBE_IN_THE_PAST(3, HistorySteps::subscribe, Feature.HISTORY, Feature.TOPICS),
     SEARCH(1, HistorySteps::search, Feature.HISTORY),
+    SHARE_SUBSCRIPTION(2, CompoundSteps::shareSubscription, Feature.VIRTUAL_TIME, Feature.TOPICS, Feature.WILDCARDS),
+    OUTGROW_RETENTION(2, CompoundSteps::outgrowRetention, Feature.VIRTUAL_TIME, Feature.TOPICS, Feature.HISTORY),
     PASS_TIME(6, FaultSteps::passTime, Feature.VIRTUAL_TIME),
     SET_CLOCK_BACK(1, FaultSteps::setClockBack, Feature.VIRTUAL_TIME, Feature.CLOCK_JUMPS),
     RESTART(3, FaultSteps::restart, Feature.RESTARTS),

@@ -25,6 +25,8 @@ final class ProducerSteps {
     /** A broker that has no memory to hold a message back rejects it with this code. */
     private static final String RESOURCES_EXHAUSTED = "2004";
 
+    private static final int TURNOVER_ROUNDS = 6;
+
     private ProducerSteps() {}
 
     private static Address target(Run run) {
@@ -50,7 +52,10 @@ final class ProducerSteps {
     }
 
     static void send(Run run) {
-        Address destination = target(run);
+        sendTo(run, target(run));
+    }
+
+    static void sendTo(Run run, Address destination) {
         // Whether a value is replaced before or after the next one arrives is up to the broker.
         boolean isSingle = run.oneIn(2) || run.topology.hasLastValueKey(destination);
         int count = isSingle ? 1 : run.random.nextInt(2, run.oneIn(40) ? 700 : 8);
@@ -60,7 +65,7 @@ final class ProducerSteps {
                 draw(run, destination, run.topology.isRestricted(destination) ? Math.min(count, 8) : count));
     }
 
-    private static void send(Run run, SessionId session, List<Message> messages) {
+    static void send(Run run, SessionId session, List<Message> messages) {
         run.note("send " + session + " " + Run.shortened(messages));
         Supplier<List<Result>> call = () -> run.clients.send(session, messages);
         // A destination that a non-persistent message creates may be lost with it.
@@ -102,16 +107,32 @@ final class ProducerSteps {
         }
     }
 
+    /** Null if the seed has no transactions. */
+    static SessionId transactedSession(Run run) {
+        return run.pick(run.sessions().stream().filter(each -> each.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+    }
+
     static void sendInTransaction(Run run) {
-        SessionId session =
-                run.pick(run.sessions().stream().filter(each -> each.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+        SessionId session = transactedSession(run);
         if (session != null) {
             List<Message> messages = draw(run, target(run), run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
             // Whether a value that has expired by the commit still replaces its predecessor is up to the broker.
             messages.replaceAll(each -> each.labels().key() == null ? each : each.movedTo(each.destination(), 0));
-            run.note("send " + session + " " + Run.shortened(messages));
-            run.clients.sendInTransaction(session, messages);
-            messages.forEach(message -> run.model.transactions().send(session, message));
+            sendInTransaction(run, session, messages);
+        }
+    }
+
+    static void sendInTransaction(Run run, SessionId session, List<Message> messages) {
+        run.note("send " + session + " " + Run.shortened(messages));
+        run.clients.sendInTransaction(session, messages);
+        messages.forEach(message -> run.model.transactions().send(session, message));
+    }
+
+    /** Churns so much that compaction gets to what is in the log now, unless that is retained or very long. */
+    static void turnLogOver(Run run) {
+        for (int i = 0; i < TURNOVER_ROUNDS; i++) {
+            churn(run);
+            run.verify();
         }
     }
 

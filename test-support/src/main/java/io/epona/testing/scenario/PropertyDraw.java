@@ -55,7 +55,29 @@ final class PropertyDraw {
 
     /** Properties that belong together. A null value unsets one. */
     Map<String, String> changes() {
-        List<Supplier<Map<String, String>>> choices = new ArrayList<>();
+        List<Supplier<Map<String, String>>> choices =
+                new ArrayList<>(byFeature().values());
+        choices.add(() -> Map.of("indexedProperties", Labels.COLOR, "trace", oneOf("on", "sampled", "off")));
+        Map<String, String> changes =
+                new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
+        if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {
+            changes.replaceAll((key, value) -> null);
+        }
+        return changes;
+    }
+
+    /** Several limits at once, and perhaps a last-value key. */
+    Map<String, String> backlogRules() {
+        Map<String, String> changes = new TreeMap<>();
+        byFeature().forEach((feature, draw) -> {
+            if (BY_ARRIVAL.contains(feature) && random.nextInt(3) > 0) {
+                changes.putAll(draw.get());
+            }
+        });
+        return changes;
+    }
+
+    private Map<Feature, Supplier<Map<String, String>>> byFeature() {
         Map<Feature, Supplier<Map<String, String>>> byFeature = new EnumMap<>(Map.of(
                 Feature.DEAD_LETTERS, this::deadLetters,
                 Feature.EXPIRY, () -> Map.of("expiryQueue", queueName("EXPIRED.*")),
@@ -68,14 +90,7 @@ final class PropertyDraw {
                 Feature.EXCLUSIVE_CONSUMERS, () -> Map.of("exclusive", "true"),
                 Feature.HISTORY, this::retention));
         byFeature.keySet().retainAll(features);
-        choices.addAll(byFeature.values());
-        choices.add(() -> Map.of("indexedProperties", Labels.COLOR, "trace", oneOf("on", "sampled", "off")));
-        Map<String, String> changes =
-                new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
-        if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {
-            changes.replaceAll((key, value) -> null);
-        }
-        return changes;
+        return byFeature;
     }
 
     private Map<String, String> deadLetters() {

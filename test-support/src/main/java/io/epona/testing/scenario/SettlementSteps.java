@@ -45,9 +45,12 @@ final class SettlementSteps {
 
     static void commit(Run run) {
         SessionId session = busySession(run, each -> true);
-        if (session == null) {
-            return;
+        if (session != null) {
+            commit(run, session);
         }
+    }
+
+    static void commit(Run run, SessionId session) {
         List<Copy> consumed = seen(run, session).stream()
                 .filter(copy -> session.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE || !run.oneIn(4))
                 .toList();
