@@ -47,6 +47,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class EponaBroker implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(EponaBroker.class);
+    private static final String REPAIR_ADVICE =
+            "; see what is damaged with epona journal verify, and copy the rest with epona journal repair";
 
     private final BrokerBuilder settings;
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -123,7 +125,7 @@ public final class EponaBroker implements AutoCloseable {
         } catch (JournalLockedException e) {
             throw new BrokerStartException(Reason.DIRECTORY_IN_USE, e.getMessage(), e);
         } catch (JournalCorruptException e) {
-            throw new BrokerStartException(Reason.JOURNAL_DAMAGED, e.getMessage(), e);
+            throw new BrokerStartException(Reason.JOURNAL_DAMAGED, e.getMessage() + REPAIR_ADVICE, e);
         } catch (JournalOpenException e) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, e.getMessage(), e);
         } catch (UnsupportedFormatException e) {

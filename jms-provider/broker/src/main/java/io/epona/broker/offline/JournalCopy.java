@@ -5,7 +5,6 @@ import io.epona.broker.inspect.ContentTally;
 import io.epona.broker.inspect.QueueTally;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.LogStart;
-import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalDamage;
@@ -50,12 +49,10 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
     public JournalCopy(Path directory, ContentTally content, LongConsumer onPosition) throws JournalOpenException {
         this.content = content;
         this.onPosition = onPosition;
-        // Nobody relies on the copy before it is closed, so only that waits for the disk.
         JournalConfig config = JournalConfig.builder(directory)
-                .level(DurabilityLevel.OS)
                 .clock(() -> Instant.ofEpochMilli(timestampMs))
                 .build();
-        output = JournalOutput.open(config, view -> {});
+        output = JournalOutput.openSyncedOnClose(config);
         effects.open(output.journal());
     }
 

@@ -21,8 +21,9 @@ final class JournalOutput implements AutoCloseable {
     private final DurabilityLevel level;
     private long stepPosition;
 
-    private JournalOutput(JournalConfig config, RecordHandler onRecovered) throws JournalOpenException {
-        level = config.level();
+    private JournalOutput(JournalConfig config, DurabilityLevel level, RecordHandler onRecovered)
+            throws JournalOpenException {
+        this.level = level;
         journal = SegmentJournal.open(config, onRecovered::onRecord, progress);
         stepPosition = journal.appendPosition();
     }
@@ -33,7 +34,12 @@ final class JournalOutput implements AutoCloseable {
      * @param onRecovered is given every record that is there
      */
     static JournalOutput open(JournalConfig config, RecordHandler onRecovered) throws JournalOpenException {
-        return new JournalOutput(config, onRecovered);
+        return new JournalOutput(config, config.level(), onRecovered);
+    }
+
+    /** Starts a journal that nobody relies on before it is closed: only {@link #close} waits for an fsync. */
+    static JournalOutput openSyncedOnClose(JournalConfig config) throws JournalOpenException {
+        return new JournalOutput(config, DurabilityLevel.OS, view -> {});
     }
 
     Journal journal() {

@@ -4,6 +4,7 @@ import static io.epona.server.monitor.BrokerView.is;
 import static io.epona.server.monitor.BrokerView.number;
 
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,8 @@ public record Finding(String subject, String problem, String remedy) {
 
     /** What may happen at a limit that senders notice. */
     private static final Set<Object> KEEPING_OUT = Set.of("block", "refuse");
+
+    private static final String TOPIC = "topic://";
 
     /** More would not be read, and a broker may have very many queues. */
     private static final int LIMIT = 100;
@@ -89,7 +92,9 @@ public record Finding(String subject, String problem, String remedy) {
     private static void addBudgets(Map<String, Object> status, List<Finding> findings) {
         nearBudget(status, "heapBudgetUsedBytes", "heapBudgetBytes")
                 .ifPresent(text -> findings.add(new Finding(
-                        "heap", text, "consume or purge messages, delete unused destinations, or raise -Xmx")));
+                        "heap",
+                        text,
+                        "consume or purge messages, delete unused destinations, or raise limits.heap or -Xmx")));
         nearBudget(status, "socketBufferBytes", "socketBufferBudgetBytes")
                 .ifPresent(text -> findings.add(
                         new Finding("direct memory", text, "look for slow clients, or raise -XX:MaxDirectMemorySize")));
@@ -121,7 +126,7 @@ public record Finding(String subject, String problem, String remedy) {
         long messages = number(destination, "messages");
         long oldestMs = number(destination, "oldestMs");
         String paused = String.valueOf(destination.getOrDefault("paused", ""));
-        String limit = KEEPING_OUT.contains(destination.get("atLimit")) ? reached(destination, messages, oldestMs) : "";
+        String limit = canBeFull(name, destination) ? reached(destination, messages, oldestMs) : "";
         if (!paused.isEmpty()) {
             findings.add(new Finding(
                     name,
@@ -141,6 +146,12 @@ public record Finding(String subject, String problem, String remedy) {
                     "stands still although it has consumers: messages=" + messages + " oldest=" + time(oldestMs),
                     "epona consumers list '" + name + "'"));
         }
+    }
+
+    /** Limits of a pattern topic have no effect: those of each message's own topic apply. */
+    private static boolean canBeFull(String name, Map<String, Object> destination) {
+        boolean isPattern = name.startsWith(TOPIC) && NamePattern.isPattern(name.substring(TOPIC.length()));
+        return !isPattern && KEEPING_OUT.contains(destination.get("atLimit"));
     }
 
     /** The limit that keeps messages out, empty if none does. */

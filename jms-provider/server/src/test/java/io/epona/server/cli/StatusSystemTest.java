@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,6 +59,27 @@ class StatusSystemTest {
                             .anyMatch(line ->
                                     line.startsWith("! queue://large is full") && line.contains("maxBytes=10;")),
                     full.out()::toString);
+        }
+    }
+
+    @Test
+    void shouldNotReportLimitsThatRejectNothing() throws Exception {
+        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri());
+                JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            context.createSharedDurableConsumer(context.createTopic("t.#"), "all")
+                    .close();
+            admin.setTopicProperties("t.#", true, Map.of("maxMessages", "1"));
+            admin.setTopicProperties("t.quiet", true, Map.of("maxMessages", "1"));
+            context.createProducer().send(context.createTopic("t.busy"), "1").send(context.createTopic("t.busy"), "2");
+            for (String atLimit : List.of("dropOldest", "deadLetter")) {
+                admin.setQueueProperties(atLimit, true, Map.of("maxMessages", "1", "atLimit", atLimit));
+                context.createProducer().send(context.createQueue(atLimit), "at the limit");
+            }
+
+            CliRun status = CliRun.run("", "status", "--url", broker.uri());
+
+            assertEquals(ExitCode.OK, status.exitCode(), status.out()::toString);
         }
     }
 

@@ -123,6 +123,7 @@ class MissingSegmentTest {
         BrokerStartException e = assertThrows(BrokerStartException.class, broker(data())::start);
         assertEquals(BrokerStartException.Reason.JOURNAL_DAMAGED, e.reason());
         assertTrue(e.getMessage().contains(reason) && e.getMessage().contains("remedy="), e::getMessage);
+        assertTrue(e.getMessage().matches(".*epona journal verify.*epona journal repair"), e::getMessage);
     }
 
     private void assertRepairs() throws Exception {

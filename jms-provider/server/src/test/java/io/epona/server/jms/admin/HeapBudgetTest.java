@@ -124,7 +124,8 @@ class HeapBudgetTest extends JmsTest {
     private boolean isReported() throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             return Finding.in(BrokerView.of(admin)).stream()
-                    .anyMatch(finding -> finding.subject().equals("heap"));
+                    .anyMatch(finding ->
+                            finding.subject().equals("heap") && finding.remedy().contains("limits.heap"));
         }
     }
 
