@@ -189,15 +189,20 @@ public final class Reclaim implements EntryVisitor {
         }
         // To drop a segment, its destinations, consumers, producers and branches are written again. If these are many,
         // reclaim would make work for itself for ever, and with 50,000 queues more of it than their messages do.
-        long saidLength = 0;
-        for (Recorded part : recorded) {
-            saidLength += part.recordedLength();
-        }
-        saidLength = Math.max(saidLength, rewritten.length());
+        long saidLength = Math.max(recordedLength(), rewritten.length());
         boolean isMuch = saidLength > journal.segmentLength() / FEW_WORDS;
         long spareLength = (isMuch ? 1L + SELDOM_SEGMENTS : 1L) * journal.segmentLength();
         long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + saidLength) + spareLength;
         return !isMuch && !journal.isOldestRetained() || retainedStart - journal.oldestPosition() > lengthLimit;
+    }
+
+    /** An estimate of the bytes that it takes to rewrite all state other than messages. */
+    private long recordedLength() {
+        long length = 0;
+        for (int i = 0; i < recorded.size(); i++) {
+            length += recorded.get(i).recordedLength();
+        }
+        return length;
     }
 
     private boolean begin() {
@@ -313,8 +318,7 @@ public final class Reclaim implements EntryVisitor {
 
     /** @return whether everything has been said that only this segment says */
     private boolean sayAgain() {
-        // Only the statements of branches and schedules may be long.
-        if (!hasRoomFor(state.branches().recordedLength() + state.schedules().recordedLength())) {
+        if (!hasRoomFor(recordedLength())) {
             return false;
         }
         long start = journal.appendPosition();
