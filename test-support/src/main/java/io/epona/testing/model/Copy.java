@@ -28,6 +28,8 @@ public final class Copy {
     int deliveryCount;
     /** A newer value of its key has arrived while it was in flight. */
     boolean isSuperseded;
+    /** It was delayed, and had become due before its subscription got it from history. */
+    boolean wasDueInHistory;
     /** Null unless it is delivered. */
     Receiver holder;
 

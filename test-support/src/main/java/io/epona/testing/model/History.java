@@ -98,6 +98,9 @@ public final class History {
         lacking.stream()
                 .skip(Math.max(0, lacking.size() - limit))
                 .map(arrival -> topology.add(arrival.repeated(), subscription))
-                .forEach(copy -> copy.arrivalMs = Math.max(copy.arrival.timeMs, copy.dueMs));
+                .forEach(copy -> {
+                    copy.arrivalMs = Math.max(copy.arrival.timeMs, copy.dueMs);
+                    copy.wasDueInHistory = copy.dueMs != 0 && !copy.isWaiting();
+                });
     }
 }

@@ -11,11 +11,13 @@ import java.util.Set;
 /** How a message comes back, becomes due, and leaves its queue without being consumed. */
 final class Lifecycle {
     private final Topology topology;
-    /** Where last values have become due in this step, and where some have expired or were evicted. */
+    /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
     private final Set<Source> keyedArrivals = new HashSet<>();
 
     private final Set<Source> keyedDepartures = new HashSet<>();
     private final Set<Source> expiries = new HashSet<>();
+    /** Whether a last value of this step may count from its send or from its due time. */
+    private boolean isArrivalAmbiguous;
 
     Lifecycle(Topology topology) {
         this.topology = topology;
@@ -118,13 +120,15 @@ final class Lifecycle {
     }
 
     /**
-     * Ends a step; whether the broker has had a choice in it between replacing a value and evicting or expiring it, because the
-     * newer one came by the broker's own doing, or in whether a limit still counts a message that has just expired.
+     * Ends a step; whether the broker has had a choice in it between replacing a value and delivering, evicting or expiring it,
+     * because the newer one came by the broker's own doing, or in whether a limit still counts a message that has just expired.
      */
     boolean endStep() {
         topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));
         boolean isRace = keyedArrivals.stream().anyMatch(source -> keyedDepartures.contains(source) || hasLimit(source))
-                || expiries.stream().anyMatch(this::hasLimit);
+                || expiries.stream().anyMatch(this::hasLimit)
+                || isArrivalAmbiguous;
+        isArrivalAmbiguous = false;
         expiries.clear();
         keyedArrivals.clear();
         keyedDepartures.clear();
@@ -147,6 +151,7 @@ final class Lifecycle {
                 .filter(copy -> copy.state != Copy.State.DELAYED && isKeyed(copy))
                 .sorted(Copy.ARRIVAL_ORDER.reversed())
                 .toList();
+        isArrivalAmbiguous |= newestFirst.stream().anyMatch(copy -> copy.wasDueInHistory);
         for (Copy copy : newestFirst) {
             if (keys.add(List.of(
                     copy.message().destination(), copy.message().labels().key()))) {
@@ -154,6 +159,10 @@ final class Lifecycle {
             } else if (copy.isInFlight()) {
                 copy.isSuperseded = true;
             } else {
+                // A waiting consumer may have taken it in the moment before its successor came.
+                if (copy.readyStep == topology.step && source.consumers.stream().anyMatch(each -> each.credit > 0)) {
+                    keyedDepartures.add(source);
+                }
                 copy.remove();
             }
         }

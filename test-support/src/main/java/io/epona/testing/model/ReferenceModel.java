@@ -314,7 +314,8 @@ public final class ReferenceModel {
 
     /** Whether the broker has had a choice since the last call that the model does not observe. */
     public boolean takeRace() {
-        boolean wasRace = hasRaced;
+        // A violation may have cut the step short.
+        boolean wasRace = lifecycle.endStep() || hasRaced;
         hasRaced = false;
         return wasRace;
     }

@@ -48,6 +48,10 @@ final class WireClients implements ClientDriver {
     @Override
     public List<Result> send(SessionId id, List<Message> messages) {
         WireSession session = session(id);
+        if (simulation.broker.journal().isFull() && !session.hasCredit()) {
+            // With disk and memory both full, a producer waits; this one gives up without sending.
+            return messages.stream().map(message -> new Result(0, "no credit")).toList();
+        }
         List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
         List<Long> sequences = messages.stream()
                 .map(message -> message.isPersistent() || random().nextBoolean() ? session.nextSequence() : 0)

@@ -131,6 +131,10 @@ final class WireSession {
         }
     }
 
+    boolean hasCredit() {
+        return credit > 0;
+    }
+
     long nextSequence() {
         return ++lastSequence;
     }
@@ -162,7 +166,7 @@ final class WireSession {
     }
 
     private void write(byte[] message, boolean isTransacted, long sequence, int checksum) {
-        wire.await(() -> credit > 0, "producer credit");
+        wire.await(this::hasCredit, "producer credit");
         credit -= message.length;
         wire.write(new SendEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
