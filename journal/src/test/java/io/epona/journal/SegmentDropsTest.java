@@ -56,11 +56,11 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldDeleteAtOnceIfThatIsUrgent() {
+    void shouldRefillTheReserveAndDeleteTheRestAtOnceIfThatIsUrgent() {
         drops.step(END, true);
 
         assertEquals(0, segmentCount());
-        assertEquals(1, pool.recycledCount());
+        assertEquals(SegmentReserve.COUNT, pool.recycledCount());
         assertFalse(drops.isWaiting());
     }
 
