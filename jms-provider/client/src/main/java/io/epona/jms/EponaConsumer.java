@@ -216,7 +216,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
             boolean isNext = session.link().upcoming(consumer) == next.delivery();
             if (isNext) {
                 peeked = null;
-                settle(receiving.next(consumer));
+                settle(receiving.next(consumer, false));
             }
             return isNext;
         } finally {
@@ -236,7 +236,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
             long remainingNs = timeoutNs;
             boolean hasLooked = false;
             while (!isClosing && !isReceiveOver) {
-                Received next = isPeeking ? peekNext() : takeNext();
+                Received next = isPeeking ? peekNext(!hasLooked) : takeNext(!hasLooked);
                 if (next != null) {
                     return next;
                 } else if (remainingNs > 0) {
@@ -301,7 +301,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     }
 
     /** The next message that has not expired, still to be taken; null if there is none. */
-    private Received peekNext() throws JMSException {
+    private Received peekNext(boolean mayFetch) throws JMSException {
         session.link().branches().checkNotStranded();
         Delivery delivery = session.link().upcoming(consumer);
         while (delivery != null) {
@@ -311,22 +311,24 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
             if (!isExpired(peeked.message())) {
                 return peeked;
             }
-            session.discard(consumer, receiving.next(consumer));
+            session.discard(consumer, receiving.next(consumer, false));
             delivery = session.link().upcoming(consumer);
         }
         // There is none: what else follows from that is the same as for any receiver.
-        return takeNext();
+        return takeNext(mayFetch);
     }
 
     /** Takes the next message that has not expired; null if there is none. */
-    private Received takeNext() throws JMSException {
+    private Received takeNext(boolean mayFetch) throws JMSException {
         session.link().branches().checkNotStranded();
-        for (Delivery delivery = receiving.next(consumer); delivery != null; delivery = receiving.next(consumer)) {
+        Delivery delivery = receiving.next(consumer, mayFetch);
+        while (delivery != null) {
             EponaMessage message = decode(delivery);
             if (!isExpired(message)) {
                 return new Received(message, delivery);
             }
             session.discard(consumer, delivery);
+            delivery = receiving.next(consumer, mayFetch);
         }
         return null;
     }
@@ -374,7 +376,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
             return null;
         }
         try {
-            Received next = takeNext();
+            Received next = takeNext(true);
             return next == null ? null : new ListenerWork(session, this, listener, next.delivery(), next.message());
         } catch (JMSException e) {
             LOG.warn("message could not be given to a listener: destination={}", destination, e);

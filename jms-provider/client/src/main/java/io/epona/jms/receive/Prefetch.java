@@ -83,9 +83,10 @@ final class Prefetch {
         }
     }
 
-    /** The broker has taken back what credit was left, if any. */
+    /** The broker has revoked the remaining credit, for both messages and bytes. */
     void onEnded() {
         usedMessages = 1;
+        usedBytes = bytes;
     }
 
     void use(Delivery delivery) {

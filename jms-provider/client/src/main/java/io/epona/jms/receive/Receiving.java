@@ -202,9 +202,10 @@ public final class Receiving implements ConsumerEvents {
     /**
      * Shows the next message to the application; null if there is none now. Lock held.
      *
+     * @param mayFetch false if the caller will not wait for a message that is fetched on demand
      * @throws JMSException if the connection, or this consumer, has failed for good
      */
-    public Delivery next(ClientConsumer consumer) throws JMSException {
+    public Delivery next(ClientConsumer consumer, boolean mayFetch) throws JMSException {
         assert monitor.isHeld();
         monitor.checkAlive();
         if (consumer.failure() != null) {
@@ -219,7 +220,9 @@ public final class Receiving implements ConsumerEvents {
                 replenish(consumer);
                 return delivery;
             }
-            consumer.prefetch().ask(consumer.number(), context.writer());
+            if (mayFetch) {
+                consumer.prefetch().ask(consumer.number(), context.writer());
+            }
             consumer.prefetch().starve(consumer, context.writer());
         }
         endBatch();
