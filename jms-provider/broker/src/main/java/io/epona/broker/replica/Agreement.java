@@ -3,6 +3,7 @@ package io.epona.broker.replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -48,6 +49,19 @@ public interface Agreement extends AutoCloseable {
     /** Why no more messages should be taken in, though others may be given out; empty if nothing is against it. Any thread. */
     default String shortage() {
         return "";
+    }
+
+    /** The cluster as this node sees it; empty if the implementation does not tell. Any thread; never blocks. */
+    default Optional<ClusterView> view() {
+        return Optional.empty();
+    }
+
+    /**
+     * Has this node give up the leadership shortly, and stay out of the election that follows. Does nothing on a follower. Any
+     * thread; never blocks.
+     */
+    default void stepDown() {
+        throw new UnsupportedOperationException("this cluster cannot transfer its leadership");
     }
 
     /** Leaves the cluster, which goes on if a majority is left. */

@@ -153,6 +153,11 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         return isClosed || failure != null;
     }
 
+    /** The consensus layer of this node. */
+    public Agreement agreement() {
+        return agreement;
+    }
+
     /** What a broker on this node goes by. */
     public EpochClock clock() {
         return clock;

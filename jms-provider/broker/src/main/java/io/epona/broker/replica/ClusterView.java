@@ -1,0 +1,112 @@
+package io.epona.broker.replica;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The cluster as one node sees it. What it says of the other members is about a second old.
+ *
+ * @param node the number of the node whose view this is
+ * @param clusterId 0 until all nodes support cluster ids
+ * @param members in the order of their numbers
+ */
+public record ClusterView(int node, long clusterId, List<Member> members, Counters counters) {
+    /** What a member is doing. */
+    public enum Role {
+        LEADER,
+        /** Replicates the leader's log. */
+        FOLLOWER,
+        /** Has no leader, or is catching up with one. */
+        ELECTING,
+        /** Checks or opens its files, or waits for the other members. */
+        STARTING,
+        /** Copies the files of another member, or waits for one to copy from. */
+        RESYNCING,
+        /** Has left the cluster until its disk has room. */
+        DISK_FULL,
+        /** Does not respond to the node whose view this is. */
+        UNREACHABLE;
+
+        /** Whether such a member counts towards a quorum. */
+        public boolean isHealthy() {
+            return this == LEADER || this == FOLLOWER;
+        }
+
+        /** As logs, JSON and metrics spell it. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * A member. An unreachable one has the values of its last response, or zeros.
+     *
+     * @param address its entry in {@code cluster.members}
+     * @param term its leadership term, -1 if that is not known
+     * @param commitPosition up to where it knows the Raft log to be committed
+     * @param silentMs the time since its last response
+     * @param supportedEffectsVersion 0 if that is not known
+     * @param activeEffectsVersion 0 if that is not known
+     * @param isEncrypted whether the traffic with it is; for the node itself, whether it accepts no other traffic
+     * @param alarm empty unless it keeps committed data that the quorum lacks; then the directory of that data
+     */
+    public record Member(
+            int node,
+            String address,
+            Role role,
+            long term,
+            long commitPosition,
+            long silentMs,
+            int supportedEffectsVersion,
+            int activeEffectsVersion,
+            boolean isEncrypted,
+            String alarm) {}
+
+    /**
+     * Of the node itself, since its process started.
+     *
+     * @param droppedDatagrams that were altered, replayed or from no member
+     * @param resyncCopiedBytes of the resync in progress, else 0
+     * @param resyncTotalBytes likewise
+     */
+    public record Counters(
+            long elections, long resyncs, long droppedDatagrams, long resyncCopiedBytes, long resyncTotalBytes) {}
+
+    /** The node whose view this is. */
+    public Member self() {
+        return members.get(node);
+    }
+
+    /** The leader of the latest term, if one is known. */
+    public Optional<Member> leader() {
+        return members.stream().filter(member -> member.role() == Role.LEADER).max(Comparator.comparing(Member::term));
+    }
+
+    /** How many bytes of the Raft log a member is behind the leader; 0 without a leader. */
+    public long lag(Member member) {
+        return leader().map(leader -> Math.max(0, leader.commitPosition() - member.commitPosition()))
+                .orElse(0L);
+    }
+
+    /** How many members a commit takes. */
+    public int quorum() {
+        return members.size() / 2 + 1;
+    }
+
+    /** How many members count towards a quorum. */
+    public int healthyCount() {
+        return (int) members.stream().filter(member -> member.role().isHealthy()).count();
+    }
+
+    /** Whether the cluster can commit. */
+    public boolean hasQuorum() {
+        return leader().isPresent() && healthyCount() >= quorum();
+    }
+
+    /** Whether the other members are a quorum without this one. */
+    public boolean canStop(int number) {
+        return healthyCount() - (members.get(number).role().isHealthy() ? 1 : 0) >= quorum();
+    }
+}
