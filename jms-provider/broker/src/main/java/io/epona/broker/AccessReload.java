@@ -24,7 +24,7 @@ final class AccessReload implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AccessReload.class);
 
     /** How often the files are looked at. */
-    private static final long LOOK_MS = 1_000;
+    static final long LOOK_MS = 1_000;
 
     private static final long LOOP_TIMEOUT_MS = 10_000;
 

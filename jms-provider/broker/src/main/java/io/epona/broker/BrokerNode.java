@@ -1,8 +1,10 @@
 package io.epona.broker;
 
 import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.Replica;
+import io.epona.broker.users.Users;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -20,6 +22,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private final BrokerBuilder settings;
     private final Replica replica;
+    private final NodeUsers users;
     private final Consumer<EponaBroker> onServing;
     private final CountDownLatch end = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "epona-node");
@@ -30,6 +33,7 @@ public final class BrokerNode implements AutoCloseable {
     private BrokerNode(BrokerBuilder settings, Replica replica, Consumer<EponaBroker> onServing) {
         this.settings = settings.replica(replica);
         this.replica = replica;
+        this.users = new NodeUsers(settings);
         this.onServing = onServing;
     }
 
@@ -55,6 +59,7 @@ public final class BrokerNode implements AutoCloseable {
         } catch (BrokerStartException | RuntimeException | InterruptedException e) {
             fail(e);
         } finally {
+            users.close();
             replica.close();
             end.countDown();
         }
@@ -109,6 +114,19 @@ public final class BrokerNode implements AutoCloseable {
     /** The broker while this node serves. */
     public synchronized Optional<EponaBroker> serving() {
         return Optional.ofNullable(serving).filter(broker -> broker.failure().isEmpty());
+    }
+
+    /** The cluster as this node sees it; empty if its {@link Agreement} gives no view. Never blocks. */
+    public Optional<ClusterView> view() {
+        return replica.agreement().view();
+    }
+
+    /** The users and permissions in force, also on a follower; empty if their files have never been valid. */
+    public Optional<Users> users() {
+        return serving()
+                .filter(broker -> !broker.isClosed())
+                .map(EponaBroker::users)
+                .or(users::current);
     }
 
     /** The last batch of records that the nodes have agreed on and this one has: the same on all of them when nothing happens. */

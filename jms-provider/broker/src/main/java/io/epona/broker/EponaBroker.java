@@ -113,6 +113,7 @@ public final class EponaBroker implements AutoCloseable {
             }
             if (settings.replica() != null) {
                 core.limitFormatTo(settings.replica()::commonEffectsVersion);
+                core.attach(settings.replica().agreement());
             }
             if (access != null) {
                 access.start(core);

@@ -47,7 +47,13 @@ public final class Reports implements RequestHandler {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final InspectedEncoder inspected = new InspectedEncoder();
 
-    public Reports(Subjects subjects, CoreSettings settings, Access access, Answers answers, EpochClock clock) {
+    public Reports(
+            Subjects subjects,
+            ClusterRequests cluster,
+            CoreSettings settings,
+            Access access,
+            Answers answers,
+            EpochClock clock) {
         this.access = access;
         this.answers = answers;
         BrokerState state = subjects.state();
@@ -58,6 +64,7 @@ public final class Reports implements RequestHandler {
         byName.put(
                 "status",
                 new StatusReport(state, deliveries, subjects.throttle(), settings, connections, log.journal(), clock));
+        byName.put("cluster", new ClusterReport(cluster::view));
         byName.put("syncs", new SyncReport(log.journal()));
         byName.put("stages", new StageReport(deliveries.stages()));
         byName.put("connections", new ConnectionReport(connections));

@@ -2,6 +2,7 @@ package io.epona.broker.core;
 
 import io.epona.broker.admin.Administration;
 import io.epona.broker.admin.Beginnings;
+import io.epona.broker.admin.ClusterRequests;
 import io.epona.broker.admin.Replays;
 import io.epona.broker.admin.Reports;
 import io.epona.broker.admin.ScheduleRequests;
@@ -36,6 +37,7 @@ import io.epona.broker.recovery.Checkpoints;
 import io.epona.broker.recovery.Reclaim;
 import io.epona.broker.recovery.Recovery;
 import io.epona.broker.recovery.RetainedLog;
+import io.epona.broker.replica.Agreement;
 import io.epona.broker.schedule.Timetable;
 import io.epona.broker.session.Access;
 import io.epona.broker.session.Answers;
@@ -111,6 +113,7 @@ public final class BrokerCore {
     private final Timetable timetable;
     private final Gathering gathering;
     private final FormerHolders formerHolders;
+    private final ClusterRequests cluster = new ClusterRequests();
     private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
     private boolean isUpkeepScheduled;
     private boolean isWriteScheduled;
@@ -197,7 +200,7 @@ public final class BrokerCore {
                         new Beginnings(state, latecomers, log, isDurable, loop, answers),
                         new ScheduleRequests(state, timetable, answers),
                         new BranchRequests(branches, completion, loop, answers),
-                        new Reports(subjects, service.settings(), service.access(), answers, clock)));
+                        new Reports(subjects, cluster, service.settings(), service.access(), answers, clock)));
     }
 
     private Inquiries inquiries() {
@@ -296,6 +299,11 @@ public final class BrokerCore {
     /** For the leader of a cluster, before it {@linkplain #start serves}: writes no later effects version than this. */
     public void limitFormatTo(IntSupplier versionOfAllNodes) {
         commonVersion = versionOfAllNodes;
+    }
+
+    /** For the leader of a cluster, before it {@linkplain #start serves}: lets administrators inspect the cluster. */
+    public void attach(Agreement agreement) {
+        cluster.attach(agreement);
     }
 
     private void onWork(MessageQueue queue) {

@@ -83,7 +83,7 @@ public final class Permissions implements Requester, Viewer {
 
     /** Whether it may see all that there is to see of the broker. */
     public boolean isMonitor() {
-        return user != null && user.has(User.MONITOR) || has(Right.ADMINISTER, Scope.BROKER);
+        return access.users().isMonitor(user);
     }
 
     @Override

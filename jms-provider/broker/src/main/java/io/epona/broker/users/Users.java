@@ -93,6 +93,16 @@ public final class Users {
     }
 
     /**
+     * Whether somebody may read all reports and metrics.
+     *
+     * @param user null for somebody without one
+     */
+    public boolean isMonitor(User user) {
+        return user != null && user.has(User.MONITOR)
+                || decide(user, Right.ADMINISTER, Scope.BROKER).isAllowed();
+    }
+
+    /**
      * Whether somebody may do something.
      *
      * @param user null for somebody without one

@@ -1,5 +1,6 @@
 package io.epona.protocol.scram;
 
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.regex.Matcher;
@@ -84,6 +85,11 @@ public final class ScramVerifier {
         Base64.Encoder base64 = Base64.getEncoder();
         return "SCRAM-SHA-256$" + iterations + ":" + base64.encodeToString(salt) + "$"
                 + base64.encodeToString(storedKey) + ":" + base64.encodeToString(serverKey);
+    }
+
+    /** Whether this is the verifier of a password. Takes as long as {@link ScramKeys#derive}. */
+    public boolean matches(char[] password) {
+        return MessageDigest.isEqual(storedKey, of(password, salt, iterations).storedKey);
     }
 
     /** How slow it is to try a password. */

@@ -67,6 +67,7 @@ record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new CommandException(ExitCode.START_REFUSED, e.getMessage(), e);
         }
+        http.ifPresent(port -> port.onStarted(node));
         BrokerStop stop = new BrokerStop(new BrokerStop.Running(node::close, node::failure), out, err);
         stop.armForSignals();
         HangUp.arm(() -> reload(node.serving()));

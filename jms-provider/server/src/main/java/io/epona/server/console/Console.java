@@ -14,6 +14,7 @@ public final class Console {
     /** Those that change something take POST, and nothing else does. */
     public static List<Route> routes() {
         BrokerPages broker = new BrokerPages();
+        ClusterPages cluster = new ClusterPages();
         DestinationPages destinations = new DestinationPages();
         MessagePages messages = new MessagePages();
         TimePages time = new TimePages();
@@ -21,6 +22,7 @@ public final class Console {
         TransactionPages transactions = new TransactionPages();
         List<Route> routes = new ArrayList<>(StaticFile.routes());
         routes.add(new Route(GET, "/api/overview", broker::overview, Workload.DESTINATIONS));
+        routes.add(new Route(GET, "/api/cluster", cluster::status));
         routes.add(new Route(GET, "/api/syncs", broker::syncs));
         routes.add(new Route(GET, "/api/stages", broker::stages));
         routes.add(Route.post("/api/reload", broker::reload));

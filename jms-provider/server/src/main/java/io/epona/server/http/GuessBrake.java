@@ -24,13 +24,22 @@ final class GuessBrake {
         }
     }
 
-    /** Whether an attempt may be made now. */
-    synchronized boolean permits(String guesser) {
-        Failures failures = byGuesser.get(guesser);
-        return failures == null || System.nanoTime() - failures.lastNs() >= failures.pauseNs();
+    /** Rejects an attempt that comes too soon after the last failure. */
+    synchronized void check(String address, String user) throws HttpException {
+        Failures failures = byGuesser.get(guesser(address, user));
+        if (failures != null && System.nanoTime() - failures.lastNs() < failures.pauseNs()) {
+            throw new HttpException(
+                    HttpException.TOO_MANY_REQUESTS,
+                    "too many wrong passwords, try again in a few seconds: user=" + user);
+        }
     }
 
-    synchronized void onFailure(String guesser) {
+    private static String guesser(String address, String user) {
+        return address + ' ' + user;
+    }
+
+    synchronized void onFailure(String address, String user) {
+        String guesser = guesser(address, user);
         long nowNs = System.nanoTime();
         Failures former = byGuesser.remove(guesser);
         boolean isFirst = former == null || nowNs - former.lastNs() > MEMORY_NS;
@@ -40,7 +49,7 @@ final class GuessBrake {
         byGuesser.put(guesser, new Failures(isFirst ? 1 : former.count() + 1, nowNs));
     }
 
-    synchronized void onSuccess(String guesser) {
-        byGuesser.remove(guesser);
+    synchronized void onSuccess(String address, String user) {
+        byGuesser.remove(guesser(address, user));
     }
 }

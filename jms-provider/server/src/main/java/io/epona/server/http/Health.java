@@ -2,38 +2,52 @@ package io.epona.server.http;
 
 import io.epona.broker.EponaBroker;
 import java.util.Map;
+import java.util.Optional;
 
-/** Whether the broker lives, and whether it serves: for whatever starts it, watches it, and sends clients to it. */
+/** The probes for whatever restarts the process, sends clients to it, or restarts a cluster node by node. */
 final class Health {
     /** A loop that has not come round in this time will not. */
     private static final long DEAD_MS = 10_000;
 
     private static final long BUSY_MS = 2_000;
 
-    /** Null while it starts. */
-    private volatile EponaBroker broker;
+    private final LocalNode local;
 
-    void onStarted(EponaBroker startedBroker) {
-        broker = startedBroker;
+    Health(LocalNode local) {
+        this.local = local;
     }
 
-    /** While it starts, it lives: to read a long journal takes its time. So does a node that does not lead any more. */
+    /** A broker is live while it starts, since recovery can take long. So is a node that does not lead. */
     Answer live(Request request) {
-        EponaBroker started = broker;
-        boolean isDead =
-                started != null && (started.failure().isPresent() || !started.isClosed() && !started.responds(DEAD_MS));
-        return answer(!isDead, "live", "broker does not respond");
+        Optional<EponaBroker> broker = local.broker();
+        // A broker that stops during the wait is not stuck.
+        boolean isStuck = broker.isPresent() && !broker.get().responds(DEAD_MS) && broker.equals(local.broker());
+        return isStuck || local.hasFailed() ? unavailable("broker does not respond") : status("live");
     }
 
     Answer ready(Request request) {
-        EponaBroker started = broker;
-        return answer(
-                started != null && started.responds(BUSY_MS),
-                "ready",
-                started == null ? "broker is starting" : "broker does not respond");
+        boolean isServing =
+                local.broker().filter(broker -> broker.responds(BUSY_MS)).isPresent();
+        return isServing ? status("ready") : unavailable(local.unavailability());
     }
 
-    private static Answer answer(boolean isWell, String status, String problem) {
-        return isWell ? Answer.json(Map.of("status", status)) : Answer.error(HttpException.UNAVAILABLE, problem);
+    /** Whether the node counts towards the quorum. For a single broker, whether it is ready. */
+    Answer member(Request request) {
+        if (!local.isClustered()) {
+            return ready(request);
+        }
+        return local.view()
+                .map(view -> view.self().role())
+                .filter(role -> role.isHealthy() && !local.hasFailed())
+                .map(role -> status(role.label()))
+                .orElseGet(() -> unavailable("node is not a healthy member: " + local.role()));
+    }
+
+    private static Answer status(String status) {
+        return Answer.json(Map.of("status", status));
+    }
+
+    private static Answer unavailable(String problem) {
+        return Answer.error(HttpException.UNAVAILABLE, problem);
     }
 }

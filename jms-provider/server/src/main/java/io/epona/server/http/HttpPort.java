@@ -1,5 +1,6 @@
 package io.epona.server.http;
 
+import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.ProcessLimits;
 import io.epona.protocol.Protocol;
@@ -64,8 +65,8 @@ public final class HttpPort implements AutoCloseable {
     private final SSLContext tls;
 
     private final String vmName = "epona-http-" + UUID.randomUUID();
-    private final Logins logins = new Logins(vmName);
-    private final Health health = new Health();
+    private final LocalNode local;
+    private final Logins logins;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("epona-http-io", true), NioIoHandler.newFactory());
     private final Pages pages;
@@ -73,14 +74,18 @@ public final class HttpPort implements AutoCloseable {
     private final long socketLimit = socketLimit();
     private Channel server;
 
-    private HttpPort(String host, boolean isLocal, SSLContext tls, List<Route> more, long timeoutMs) {
-        this.host = host;
+    private HttpPort(Configuration configuration, boolean isLocal, SSLContext tls, List<Route> more, long timeoutMs) {
+        this.host = configuration.text(ConfigKey.HTTP_HOST);
         this.timeoutMs = timeoutMs;
         this.tls = tls;
+        local = new LocalNode(configuration.has(ConfigKey.CLUSTER_MEMBERS));
+        logins = new Logins(vmName, local);
+        Health health = new Health(local);
         List<Route> routes = new ArrayList<>(List.of(
                 new Route("GET", "/health/live", health::live, Workload.HEALTH),
                 new Route("GET", "/health/ready", health::ready, Workload.HEALTH),
-                new Route("GET", "/metrics", new MetricsPage(), Workload.METRICS)));
+                new Route("GET", "/health/member", health::member, Workload.HEALTH),
+                new Route("GET", "/metrics", new MetricsPage(local), Workload.METRICS)));
         routes.addAll(more);
         pages = new Pages(new Guard(host, isLocal), logins, routes);
     }
@@ -107,7 +112,8 @@ public final class HttpPort implements AutoCloseable {
             throw new IOException(
                     "HTTP is served to other machines if there are users and tls.certificate: http.host=" + host);
         }
-        HttpPort port = new HttpPort(host, isLocal, tls.isEmpty() ? null : context(tls.get()), more, timeoutMs);
+        HttpPort port =
+                new HttpPort(configuration, isLocal, tls.isEmpty() ? null : context(tls.get()), more, timeoutMs);
         boolean isOpen = false;
         try {
             port.bind(configuration);
@@ -207,7 +213,14 @@ public final class HttpPort implements AutoCloseable {
 
     /** The broker serves. */
     public void onStarted(EponaBroker broker) {
-        health.onStarted(broker);
+        // Connections to the broker of an earlier term have failed for good.
+        logins.clear();
+        local.onStarted(broker);
+    }
+
+    /** The process is this node of a cluster. */
+    public void onStarted(BrokerNode node) {
+        local.onStarted(node);
     }
 
     /** Where it is. */

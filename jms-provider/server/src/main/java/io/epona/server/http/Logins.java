@@ -1,13 +1,13 @@
 package io.epona.server.http;
 
+import io.epona.broker.replica.ClusterView;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Who has asked of late. It is the broker that knows users and passwords, and to prove one takes a while; so a connection is
@@ -18,10 +18,11 @@ final class Logins implements AutoCloseable {
     private static final long LIFETIME_S = 300;
 
     private static final int LIMIT = 32;
-    private static final String BASIC = "basic ";
 
     private final String vmName;
     private final GuessBrake brake = new GuessBrake();
+    private final NodeAccess nodeAccess = new NodeAccess(brake);
+    private final LocalNode local;
     /** By address and header, so that the broker knows for whom it works. */
     private final Map<String, Login> byHeader = new LinkedHashMap<>();
 
@@ -32,7 +33,8 @@ final class Logins implements AutoCloseable {
     });
 
     /** @param vmName of the broker, within this JVM */
-    Logins(String vmName) {
+    Logins(String vmName, LocalNode local) {
+        this.local = local;
         this.vmName = vmName;
         cleaner.setRemoveOnCancelPolicy(true);
         cleaner.setKeepAliveTime(1, TimeUnit.SECONDS);
@@ -47,6 +49,9 @@ final class Logins implements AutoCloseable {
      * @param address where that was
      */
     Login acquire(String header, String address) throws HttpException {
+        if (local.isStandby()) {
+            throw new HttpException(HttpException.UNAVAILABLE, local.unavailability());
+        }
         String credentials = header == null ? "" : header;
         String key = address + ' ' + credentials;
         synchronized (byHeader) {
@@ -71,41 +76,33 @@ final class Logins implements AutoCloseable {
     }
 
     private Login connect(String header, String address) throws HttpException {
-        String[] credentials = header.isEmpty() ? new String[2] : credentials(header);
-        String guesser = address + ' ' + credentials[0];
-        if (!brake.permits(guesser)) {
-            throw new HttpException(
-                    HttpException.TOO_MANY_REQUESTS,
-                    "too many wrong passwords, try again in a few seconds: user=" + credentials[0]);
-        }
+        BasicCredentials credentials = BasicCredentials.parse(header);
+        brake.check(address, credentials.user());
         try {
             String uri = "vm://" + vmName + "/" + address + "?resumeTimeoutMs=1000";
-            Login login = new Login(uri, credentials[0], credentials[1]);
-            brake.onSuccess(guesser);
+            Login login = new Login(uri, credentials.user(), credentials.password());
+            brake.onSuccess(address, credentials.user());
             return login;
         } catch (JMSException e) {
             if (ErrorCode.AUTHENTICATION_FAILED.label().equals(e.getErrorCode())) {
-                brake.onFailure(guesser);
+                brake.onFailure(address, credentials.user());
             }
             throw refusal(e, !header.isEmpty());
         }
     }
 
-    private static String[] credentials(String header) throws HttpException {
-        if (header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            try {
-                byte[] decoded = Base64.getDecoder()
-                        .decode(header.substring(BASIC.length()).strip());
-                String text = new String(decoded, StandardCharsets.UTF_8);
-                int colon = text.indexOf(':');
-                if (colon > 0) {
-                    return new String[] {text.substring(0, colon), text.substring(colon + 1)};
-                }
-            } catch (IllegalArgumentException e) {
-                throw new HttpException(HttpException.UNAUTHORIZED, "user and password are not in Base64", e);
-            }
+    /**
+     * The cluster as this node sees it, for a caller who may monitor it. Needs no broker; may block.
+     *
+     * @param header null for none
+     */
+    ClusterView cluster(String header, String address) throws HttpException {
+        if (!local.isClustered()) {
+            throw new HttpException(HttpException.NOT_FOUND, "broker is not part of a cluster");
         }
-        throw new HttpException(HttpException.UNAUTHORIZED, "give user and password as HTTP Basic has it");
+        Supplier<HttpException> starting = () -> new HttpException(HttpException.UNAVAILABLE, "node is starting");
+        nodeAccess.requireMonitor(local.users().orElseThrow(starting), BasicCredentials.parse(header), address);
+        return local.view().orElseThrow(starting);
     }
 
     /**
@@ -149,6 +146,11 @@ final class Logins implements AutoCloseable {
     @Override
     public void close() {
         cleaner.shutdownNow();
+        clear();
+    }
+
+    /** Drops all cached connections. */
+    void clear() {
         synchronized (byHeader) {
             byHeader.values().forEach(Login::close);
             byHeader.clear();

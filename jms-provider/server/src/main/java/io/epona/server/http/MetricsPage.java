@@ -3,8 +3,11 @@ package io.epona.server.http;
 import io.epona.server.monitor.Metrics;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** What Prometheus asks for. */
@@ -16,12 +19,32 @@ final class MetricsPage implements Page {
     private static final int OK = 200;
 
     private final ExpositionFormats formats = ExpositionFormats.init();
+    private final LocalNode local;
+
+    MetricsPage(LocalNode local) {
+        this.local = local;
+    }
 
     @Override
     public Answer answer(Request request) throws HttpException, JMSException {
         int limit = request.number("destinations", DEFAULT_DESTINATIONS, MAX_DESTINATIONS);
         ExpositionFormatWriter writer = formats.findWriter(request.header("Accept"));
-        MetricSnapshots metrics = Metrics.of(request.login().admin(), limit);
+        MetricSnapshots metrics = new MetricSnapshots(collect(request, limit));
         return new Answer(OK, writer.getContentType(), out -> writer.write(out, metrics), Map.of());
+    }
+
+    private List<MetricSnapshot> collect(Request request, int limit) throws HttpException, JMSException {
+        try {
+            List<MetricSnapshot> metrics =
+                    new ArrayList<>(Metrics.of(request.login().admin(), limit));
+            local.view().map(Metrics::of).ifPresent(metrics::addAll);
+            return metrics;
+        } catch (HttpException | JMSException e) {
+            // Checked afterwards, because the node may lose the leadership during the scrape.
+            if (!local.isStandby()) {
+                throw e;
+            }
+            return Metrics.of(request.cluster());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.server.http;
 
+import io.epona.broker.replica.ClusterView;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +98,11 @@ public final class Request implements AutoCloseable {
             login = logins.acquire(header("Authorization"), address);
         }
         return login;
+    }
+
+    /** The cluster as this node sees it, if the sender may monitor it. Works on a follower, too. */
+    public ClusterView cluster() throws HttpException {
+        return logins.cluster(header("Authorization"), address);
     }
 
     /** Releases the login. The port calls this after the response body has been generated. */

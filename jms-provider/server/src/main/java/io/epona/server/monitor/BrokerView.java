@@ -1,21 +1,32 @@
 package io.epona.server.monitor;
 
+import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a broker told of itself, at one time or shortly after one another. Rows have their values by name, as the manual lists
  * them.
+ *
+ * @param cluster empty for a single broker
  */
 public record BrokerView(
-        Map<String, Object> status, List<Map<String, Object>> destinations, List<Map<String, Object>> slowConsumers) {
+        Map<String, Object> status,
+        List<Map<String, Object>> destinations,
+        List<Map<String, Object>> slowConsumers,
+        Optional<ClusterView> cluster) {
     /** Asks a broker; blocks. */
     public static BrokerView of(EponaAdmin admin) throws JMSException {
-        return new BrokerView(status(admin), rows(admin, "destinations", ""), rows(admin, "slowConsumers", ""));
+        return new BrokerView(
+                status(admin),
+                rows(admin, "destinations", ""),
+                rows(admin, "slowConsumers", ""),
+                ClusterRows.read(admin));
     }
 
     /** The broker as a whole; blocks. */

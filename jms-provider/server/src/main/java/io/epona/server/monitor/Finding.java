@@ -44,6 +44,7 @@ public record Finding(String subject, String problem, String remedy) {
     /** What is wrong as far as can be seen; the worst first. */
     public static List<Finding> in(BrokerView view) {
         List<Finding> findings = new ArrayList<>();
+        view.cluster().map(ClusterFindings::in).ifPresent(findings::addAll);
         addBroker(view.status(), findings);
         view.slowConsumers().stream()
                 .collect(Collectors.groupingBy(

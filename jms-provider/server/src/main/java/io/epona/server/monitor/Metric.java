@@ -169,14 +169,71 @@ public enum Metric {
     LAST_SCRUB(
             Of.BROKER, "last_scrub_time_seconds", "lastScrubMs", "when the last scrub ended, since 1970; 0: none yet"),
     /** Start. */
-    STARTED(Of.BROKER, "start_time_seconds", "startedMs", "when the broker was started, since 1970");
+    STARTED(Of.BROKER, "start_time_seconds", "startedMs", "when the broker was started, since 1970"),
+
+    /** Identity. */
+    NODE(Of.CLUSTER, "node", "node", "the number of this node"),
+    /** Role. */
+    ROLE(Of.ROLE, "role", "current", "1 for the current `role` of this node, 0 for the others"),
+    /** Term. */
+    TERM(Of.CLUSTER, "term", "term", "the leadership term that this node is in; -1: not known"),
+    /** Commit position. */
+    COMMIT_POSITION(
+            Of.CLUSTER,
+            "commit_position_bytes",
+            "logPosition",
+            "up to where this node knows the Raft log to be committed"),
+    /** Size. */
+    MEMBERS(Of.CLUSTER, "members", "memberCount", "configured members"),
+    /** Redundancy. */
+    HEALTHY_MEMBERS(
+            Of.CLUSTER, "healthy_members", "healthy", "members that are leader or follower, as this node sees them"),
+    /** Quorum size. */
+    QUORUM_SIZE(Of.CLUSTER, "quorum_size", "quorum", "members that a commit takes"),
+    /** Availability. */
+    HAS_QUORUM(Of.CLUSTER, "has_quorum", "majority", "1 while this node sees a leader and a quorum of healthy members"),
+    /** Elections. */
+    ELECTIONS(Of.CLUSTER, "elections_total", "elections", "elections that this node has seen"),
+    /** Resyncs. */
+    RESYNCS(Of.CLUSTER, "resyncs_total", "resyncs", "resyncs of this node from another member"),
+    /** Resync progress. */
+    RESYNC_COPIED(
+            Of.CLUSTER, "resync_copied_bytes", "resyncCopiedBytes", "that the resync in progress has copied; 0: none"),
+    /** Resync size. */
+    RESYNC_SIZE(Of.CLUSTER, "resync_size_bytes", "resyncTotalBytes", "that it has to copy in all"),
+    /** Rejected traffic. */
+    DROPPED_DATAGRAMS(
+            Of.CLUSTER,
+            "dropped_datagrams_total",
+            "droppedDatagrams",
+            "datagrams that were altered, replayed or from no member"),
+    /** Divergence alarm. */
+    DIVERGED(Of.CLUSTER, "diverged", "ownAlarm", "1 while this node keeps committed data that the quorum lacks"),
+    /** Health of a member. */
+    MEMBER_HEALTHY(Of.MEMBER, "healthy", "healthy", "1 while the `member` is leader or follower"),
+    /** Its lag. */
+    MEMBER_LAG(
+            Of.MEMBER,
+            "lag_bytes",
+            "behind",
+            "by which its commit position is behind the leader's; 0 without a leader"),
+    /** Its silence. */
+    MEMBER_SILENCE(Of.MEMBER, "silence_seconds", "silentMs", "since its last response to this node"),
+    /** Its encryption. */
+    MEMBER_ENCRYPTED(Of.MEMBER, "encrypted", "encrypted", "1 if the traffic with it is encrypted");
 
     /** What a metric is of. */
     public enum Of {
         /** One of each queue and topic, with the label {@code destination}. */
         DESTINATION("epona_destination_"),
         /** One. */
-        BROKER("epona_");
+        BROKER("epona_"),
+        /** One on each node of a cluster. */
+        CLUSTER("epona_cluster_"),
+        /** One for each role that a node can have, with the label {@code role}. */
+        ROLE("epona_cluster_"),
+        /** One for each member, with the label {@code member}. */
+        MEMBER("epona_cluster_member_");
 
         private final String prefix;
 

@@ -3,6 +3,9 @@ package io.epona.server.monitor;
 import static io.epona.server.monitor.BrokerView.is;
 import static io.epona.server.monitor.BrokerView.number;
 
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Member;
+import io.epona.broker.replica.ClusterView.Role;
 import io.epona.jms.admin.EponaAdmin;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
@@ -13,10 +16,10 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,7 +45,7 @@ public final class Metrics {
      *
      * @param limit how many destinations have metrics of their own
      */
-    public static MetricSnapshots of(EponaAdmin admin, int limit) throws JMSException {
+    public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerView view = BrokerView.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
         List<Map<String, Object>> shown = first(view.destinations(), limit);
@@ -62,7 +65,38 @@ public final class Metrics {
                 .dataPoint(times(BrokerView.rows(admin, "syncs", ""), number(broker, "syncNs"), Labels.EMPTY))
                 .build());
         snapshots.add(stages(BrokerView.rows(admin, "stages", "")));
-        return new MetricSnapshots(snapshots);
+        return snapshots;
+    }
+
+    /** The metrics that every node of a cluster has, with or without a broker. */
+    public static List<MetricSnapshot> of(ClusterView view) {
+        Member self = view.self();
+        Map<String, Object> node = new HashMap<>(ClusterFields.of(view));
+        node.put("term", self.term());
+        node.put("logPosition", self.commitPosition());
+        node.put("memberCount", (long) view.members().size());
+        node.put("ownAlarm", self.alarm());
+        List<MetricSnapshot> snapshots = new ArrayList<>();
+        for (Metric metric : Metric.allOf(Metric.Of.CLUSTER)) {
+            snapshots.add(snapshot(metric, List.of(node), List.of(Labels.EMPTY)));
+        }
+        Set<Role> roles = EnumSet.complementOf(EnumSet.of(Role.UNREACHABLE));
+        snapshots.add(snapshot(
+                Metric.ROLE,
+                roles.stream()
+                        .map(role -> Map.<String, Object>of("current", role == self.role()))
+                        .toList(),
+                roles.stream().map(role -> Labels.of("role", role.label())).toList()));
+        List<Map<String, Object>> members = view.members().stream()
+                .map(member -> ClusterFields.of(view, member))
+                .toList();
+        List<Labels> labels = view.members().stream()
+                .map(member -> Labels.of("member", Integer.toString(member.node())))
+                .toList();
+        for (Metric metric : Metric.allOf(Metric.Of.MEMBER)) {
+            snapshots.add(snapshot(metric, members, labels));
+        }
+        return snapshots;
     }
 
     private static Map<String, Object> broker(BrokerView view) {

@@ -2,6 +2,8 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchOrder;
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
 import io.epona.broker.store.EffectsFormat;
 import io.epona.buffer.NioBuffer;
@@ -10,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -24,6 +27,8 @@ public final class MemoryCluster {
     /** What to tell {@link #cutOff} if all are to hear. */
     static final int NOBODY = -1;
 
+    private static final long CLUSTER_ID = 0xC1A5_7E20_0000_0001L;
+    private static final long SILENCE_MS = 12_000;
     private static final int MAX_PART_LENGTH = 2_000;
     private static final int LEAST_PARTS = 8;
     private static final int SNAPSHOT_SPACING = 16;
@@ -32,6 +37,7 @@ public final class MemoryCluster {
     private final Random random;
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Map<Integer, EpochClock> clocks = new ConcurrentHashMap<>();
+    private final Map<Integer, String> alarms = new HashMap<>();
     private volatile int commonEffectsVersion = EffectsFormat.SUPPORTED;
     private long term;
     private int leader = NOBODY;
@@ -115,6 +121,51 @@ public final class MemoryCluster {
     synchronized void cutOff(int node) {
         deaf = node;
         notifyAll();
+    }
+
+    /** A node has diverged, and keeps its former data in this directory. */
+    synchronized void alarm(int node, String directory) {
+        alarms.put(node, directory);
+    }
+
+    private synchronized ClusterView view(int viewer) {
+        List<ClusterView.Member> members = new ArrayList<>();
+        for (int node = 0; node < MemoryNodes.COUNT; node++) {
+            Role role = role(viewer, node);
+            boolean isHeard = role != Role.UNREACHABLE;
+            members.add(new ClusterView.Member(
+                    node,
+                    "10.0.0." + (node + 1) + ":7670",
+                    role,
+                    isHeard ? term : -1,
+                    isHeard ? length : 0,
+                    isHeard ? 0 : SILENCE_MS,
+                    isHeard ? EffectsFormat.SUPPORTED : 0,
+                    isHeard ? commonEffectsVersion : 0,
+                    false,
+                    alarms.getOrDefault(node, "")));
+        }
+        return new ClusterView(viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0));
+    }
+
+    private Role role(int viewer, int node) {
+        if (node != viewer && (!isConnected(viewer) || !isConnected(node))) {
+            return Role.UNREACHABLE;
+        } else if (node == deaf || leader == NOBODY) {
+            return Role.ELECTING;
+        }
+        return node == leader ? Role.LEADER : Role.FOLLOWER;
+    }
+
+    private boolean isConnected(int node) {
+        return node != deaf && nodes.containsKey(node) && !nodes.get(node).isClosed;
+    }
+
+    private synchronized void stepDown(int node) {
+        if (node == leader) {
+            int next = (node + 1) % MemoryNodes.COUNT;
+            elect(isConnected(next) ? next : (next + 1) % MemoryNodes.COUNT);
+        }
     }
 
     private synchronized void add(Entry entry) {
@@ -210,6 +261,16 @@ public final class MemoryCluster {
         @Override
         public void propose(Place place, byte[] batch) {
             MemoryCluster.this.propose(place, batch);
+        }
+
+        @Override
+        public Optional<ClusterView> view() {
+            return Optional.of(MemoryCluster.this.view(number));
+        }
+
+        @Override
+        public void stepDown() {
+            MemoryCluster.this.stepDown(number);
         }
 
         @Override

@@ -81,7 +81,7 @@ class ConsoleBrowserTest {
         letters.putAll(Map.of("destination", "queue://DLQ.orders", "messages", 48_211L, "deadLetterQueue", true));
         Map<String, Object> slow =
                 Map.of("destination", "queue://orders", "address", "10.0.0.7:40112", "unacknowledged", 1_000L);
-        return new BrokerView(status, List.of(letters), List.of(slow));
+        return new BrokerView(status, List.of(letters), List.of(slow), Optional.empty());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -21,25 +22,33 @@ import org.junit.jupiter.api.Test;
 /** What others read about the metrics says the same as the code. */
 class MonitoringFilesTest {
     private static final Path MANUAL = Path.of("../../docs/monitoring.md");
+    private static final Path CLUSTER_MANUAL = Path.of("../../docs/cluster-monitoring.md");
     private static final Path FILES = Path.of("../../docs/monitoring");
     private static final List<String> HISTOGRAMS = List.of(Metrics.SYNC_SECONDS, Metrics.STAGE_SECONDS);
     private static final Pattern NAME = Pattern.compile("\\bepona_\\w+");
 
     @Test
     void shouldListTheMetricsAsTheManualDoes() throws IOException {
-        List<String> documented = Files.readAllLines(MANUAL).stream()
-                .filter(line -> line.startsWith("| `epona_"))
-                .toList();
+        Map<Boolean, List<String>> rows = Arrays.stream(Metric.values())
+                .map(Metric::row)
+                .collect(Collectors.partitioningBy(row -> row.startsWith("| `epona_cluster_")));
+        List<String> ofBroker = rows.get(false);
+        List<String> documented = metricRows(MANUAL);
 
-        assertEquals(
-                Arrays.stream(Metric.values()).map(Metric::row).toList(),
-                documented.subList(0, Metric.values().length));
+        assertEquals(ofBroker, documented.subList(0, ofBroker.size()));
         assertEquals(
                 HISTOGRAMS,
                 documented.stream()
-                        .skip(Metric.values().length)
+                        .skip(ofBroker.size())
                         .map(row -> row.split("`")[1])
                         .toList());
+        assertEquals(rows.get(true), metricRows(CLUSTER_MANUAL));
+    }
+
+    private static List<String> metricRows(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.startsWith("| `epona_"))
+                .toList();
     }
 
     /** Debian has it in the package {@code prometheus}. */

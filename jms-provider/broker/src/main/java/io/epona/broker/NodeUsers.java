@@ -1,0 +1,71 @@
+package io.epona.broker;
+
+import io.epona.broker.users.Users;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The users and permissions of a node while it has no broker. Follows the files by the rules of {@link AccessReload}: a change
+ * applies once the files have settled, and an invalid file changes nothing. Thread-safe.
+ */
+final class NodeUsers implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NodeUsers.class);
+
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread polling = new Thread(task, "epona-node-access");
+        polling.setDaemon(true);
+        return polling;
+    });
+    /** Null until the files have been valid once. */
+    private volatile Users users;
+
+    private List<Object> readStamp;
+    private List<Object> seenStamp;
+
+    NodeUsers(BrokerBuilder settings) {
+        Optional<Path> file = settings.users();
+        if (file.isEmpty()) {
+            users = Users.none();
+            return;
+        }
+        AccessFiles files = new AccessFiles(
+                file.get(), settings.rights().orElse(null), settings.anonymous().orElse(false));
+        read(files);
+        thread.scheduleWithFixedDelay(
+                () -> poll(files), AccessReload.LOOK_MS, AccessReload.LOOK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Empty if the files have never been valid. */
+    Optional<Users> current() {
+        return Optional.ofNullable(users);
+    }
+
+    private void poll(AccessFiles files) {
+        List<Object> stamp = files.stamp();
+        boolean isSettled = stamp.equals(seenStamp);
+        seenStamp = stamp;
+        if (isSettled && !stamp.equals(readStamp)) {
+            read(files);
+        }
+    }
+
+    private void read(AccessFiles files) {
+        readStamp = files.stamp();
+        try {
+            users = files.read();
+        } catch (IllegalArgumentException e) {
+            LOGGER.warn("node ignores invalid users or rights: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

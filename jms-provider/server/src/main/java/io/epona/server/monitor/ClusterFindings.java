@@ -1,0 +1,67 @@
+package io.epona.server.monitor;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what needs attention in a cluster. */
+public final class ClusterFindings {
+    private ClusterFindings() {}
+
+    /** The worst first: divergence, a missing quorum, then each member that is not healthy. */
+    public static List<Finding> in(ClusterView view) {
+        List<Finding> findings = new ArrayList<>();
+        for (Member member : view.members()) {
+            if (!member.alarm().isEmpty()) {
+                findings.add(new Finding(
+                        subject(member),
+                        "has diverged (critical), it keeps committed data that the quorum lacks: directory="
+                                + member.alarm(),
+                        "do not delete that directory before you have recovered its messages: epona journal export"));
+            }
+        }
+        if (!view.hasQuorum()) {
+            findings.add(new Finding(
+                    "cluster",
+                    "has no quorum, as node " + view.node() + " sees it: " + counts(view),
+                    "start the missing nodes, and check the network between the nodes"));
+        }
+        view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
+        return findings;
+    }
+
+    private static Optional<Finding> ofRole(ClusterView view, Member member) {
+        return switch (member.role()) {
+            case LEADER, FOLLOWER -> Optional.empty();
+            case ELECTING ->
+                unhealthy(
+                        view,
+                        member,
+                        "has no leader or is catching up",
+                        "if this lasts, check its log and that UDP passes between the nodes in both directions");
+            case STARTING -> unhealthy(view, member, "is starting", "if this lasts, its log says what it waits for");
+            case RESYNCING ->
+                unhealthy(view, member, "is resyncing", "keep the other nodes running until it has finished");
+            case DISK_FULL ->
+                unhealthy(view, member, "has a full disk", "free space or consume messages, and it rejoins by itself");
+            case UNREACHABLE ->
+                unhealthy(view, member, "is unreachable", "start it, or check the network between the nodes");
+        };
+    }
+
+    private static Optional<Finding> unhealthy(ClusterView view, Member member, String state, String remedy) {
+        String effect = view.hasQuorum() ? ", so the cluster has lost redundancy" : "";
+        return Optional.of(new Finding(
+                subject(member), state + effect + ": address=" + member.address() + " " + counts(view), remedy));
+    }
+
+    private static String subject(Member member) {
+        return "node " + member.node();
+    }
+
+    private static String counts(ClusterView view) {
+        return "healthy=" + view.healthyCount() + " members=" + view.members().size() + " quorum=" + view.quorum();
+    }
+}

@@ -1,0 +1,152 @@
+package io.epona.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.users.UsersFile;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cli.CliRun;
+import io.epona.server.http.HttpRig;
+import io.epona.server.monitor.BrokerView;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Metrics, probes and findings on each node of a cluster. */
+@Tag("slow")
+class ClusterMonitoringTest {
+    private static final List<String> PROTECTED = List.of("/metrics", "/api/cluster");
+
+    @TempDir
+    private Path directory;
+
+    private static void assertResponse(HttpResponse<String> response, int status, String... parts) {
+        assertEquals(status, response.statusCode(), response.uri() + " " + response.body());
+        for (String part : parts) {
+            assertTrue(response.body().contains(part), part + " is not in " + response.body());
+        }
+    }
+
+    private static void assertFollows(MonitoredNodes nodes, int node, int leader) {
+        assertResponse(nodes.get(node, "/health/live"), 200);
+        assertResponse(nodes.get(node, "/health/member"), 200, "follower");
+        assertResponse(nodes.get(node, "/health/ready"), 503, "role=follower leader=" + leader);
+        assertResponse(nodes.get(node, "/api/overview"), 503, "role=follower leader=" + leader);
+        assertResponse(nodes.get(node, "/api/cluster"), 200, "\"leader\":" + leader, "\"findings\":[]");
+        HttpResponse<String> metrics = nodes.get(node, "/metrics");
+        assertResponse(metrics, 200, "epona_cluster_role{role=\"follower\"} 1", "epona_cluster_has_quorum 1");
+        assertTrue(
+                metrics.body().lines().allMatch(line -> line.startsWith("#") || line.startsWith("epona_cluster_")),
+                metrics.body());
+    }
+
+    private static void assertLeads(MonitoredNodes nodes, int node, int term) {
+        assertResponse(nodes.get(node, "/health/member"), 200, "leader");
+        assertResponse(
+                nodes.get(node, "/metrics"),
+                200,
+                "epona_cluster_role{role=\"leader\"} 1",
+                "epona_cluster_term " + term,
+                "epona_cluster_elections_total " + term,
+                "epona_cluster_member_healthy{member=\"2\"} 1",
+                "epona_disk_full 0");
+    }
+
+    @Test
+    void shouldMonitorEveryNodeAcrossFailovers() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null);
+                EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
+            assertLeads(nodes, 0, 1);
+            assertFollows(nodes, 1, 0);
+            assertEquals(0, CliRun.exitCodeOf("status", "--url", nodes.uri()));
+            // The port's own connection to the broker must not outlive that broker.
+            admin.closeConnection(httpConnection(admin));
+
+            nodes.elect(1);
+            assertLeads(nodes, 1, 2);
+            assertFollows(nodes, 0, 1);
+
+            nodes.elect(0);
+            assertLeads(nodes, 0, 3);
+        }
+    }
+
+    private static String httpConnection(EponaAdmin admin) throws Exception {
+        return BrokerView.rows(admin, "connections", "").stream()
+                .filter(row -> row.get("address").toString().startsWith("vm://"))
+                .map(row -> row.get("connection").toString())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void shouldShowLostRedundancyAndDivergence() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().cutOff(2);
+            nodes.cluster().alarm(1, "/data/diverged");
+
+            assertResponse(nodes.get(2, "/health/live"), 200);
+            assertResponse(nodes.get(2, "/health/member"), 503, "role=electing leader=none");
+            assertResponse(nodes.get(2, "/metrics"), 200, "epona_cluster_has_quorum 0", "epona_cluster_diverged 0");
+            assertResponse(nodes.get(2, "/api/cluster"), 200, "\"majority\":false", "has no quorum");
+            assertResponse(nodes.get(1, "/metrics"), 200, "epona_cluster_diverged 1");
+            assertResponse(
+                    nodes.get(0, "/metrics"),
+                    200,
+                    "epona_cluster_healthy_members 2",
+                    "epona_cluster_member_healthy{member=\"2\"} 0",
+                    "epona_cluster_member_silence_seconds{member=\"2\"} 12");
+            assertResponse(nodes.get(0, "/api/overview"), 200, "is unreachable", "has diverged");
+            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            List<String> findings =
+                    status.out().stream().filter(line -> line.startsWith("!")).toList();
+            assertEquals(4, status.exitCode());
+            assertEquals(2, findings.size(), findings.toString());
+            assertTrue(findings.get(0).matches("! node 1 has diverged .*directory=/data/diverged.*"), findings.get(0));
+            assertTrue(findings.get(1).matches("! node 2 is unreachable.*10.0.0.3:7670.*start it.*"), findings.get(1));
+        }
+    }
+
+    @Test
+    void shouldAuthorizeOnAFollowerAsOnTheLeader() throws Exception {
+        Path users = directory.resolve("users");
+        HttpRig.addUser(users, "alice");
+        HttpRig.addUser(users, "watch", "monitor");
+        HttpRig.addUser(users, "ops", "admin");
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, users)) {
+            for (int node : List.of(0, 1)) {
+                for (String path : PROTECTED) {
+                    assertResponse(nodes.ask(node, "GET", path, null), 401);
+                    assertResponse(nodes.ask(node, "GET", path, "stranger" + path.length()), 401);
+                    assertResponse(nodes.ask(node, "GET", path, "two\nlines" + path.length()), 401);
+                    assertResponse(nodes.ask(node, "GET", path, "alice"), 403, "right=administer");
+                    assertResponse(nodes.ask(node, "GET", path, "watch"), 200);
+                    assertResponse(nodes.ask(node, "GET", path, "ops"), 200);
+                }
+            }
+            assertResponse(nodes.ask(1, "GET", "/metrics", "watch:"), 401);
+            MemoryNodes.await(
+                    () -> nodes.ask(1, "GET", "/metrics", "ops:wrong").statusCode() == 429, "guesses are throttled");
+
+            UsersFile.remove(users, "watch");
+            MemoryNodes.await(
+                    () -> nodes.ask(1, "GET", "/metrics", "watch").statusCode() != 200, "removed user is rejected");
+        }
+    }
+
+    @Test
+    void shouldHaveNoClusterOnASingleBroker() throws Exception {
+        try (HttpRig rig = new HttpRig(null)) {
+            assertResponse(rig.get("/health/member"), 503, "starting");
+            rig.start();
+
+            assertResponse(rig.get("/health/member"), 200);
+            assertResponse(rig.get("/api/cluster"), 404, "not part of a cluster");
+            assertFalse(rig.get("/metrics").body().contains("epona_cluster_"));
+        }
+    }
+}
