@@ -4,13 +4,18 @@ import io.epona.testing.driver.Delivery;
 import io.epona.testing.driver.Labels;
 import io.epona.testing.driver.Message;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
-/** Which consumer may get which message, and which it must get. Where the manual leaves the choice to the broker, any will do. */
+/**
+ * Which consumer may get which message, and which it must get. Where the manual leaves the choice to the broker, any will do. An
+ * instance is valid while nothing happens to the model except deliveries.
+ */
 final class DispatchRules {
     private final Topology topology;
+    private final Map<Source, SourceIndex> indexes = new HashMap<>();
 
     DispatchRules(Topology topology) {
         this.topology = topology;
@@ -23,13 +28,13 @@ final class DispatchRules {
         MUST
     }
 
+    private SourceIndex indexOf(Receiver consumer) {
+        return indexes.computeIfAbsent(consumer.source, SourceIndex::new);
+    }
+
     /** The ready copy that a delivery is of; null if there is none. */
-    static Copy find(Receiver consumer, Delivery delivery) {
-        return consumer.source.copies.stream()
-                .filter(copy -> copy.state == Copy.State.READY && copy.matches(delivery))
-                .min(Comparator.comparing((Copy copy) -> copy.deliveryCount + 1 != delivery.count())
-                        .thenComparing(Copy.DELIVERY_ORDER))
-                .orElse(null);
+    Copy find(Receiver consumer, Delivery delivery) {
+        return indexOf(consumer).find(delivery);
     }
 
     /**
@@ -43,8 +48,10 @@ final class DispatchRules {
         Violation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
         Violation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
         Violation.unless(verdict(consumer, copy) != Verdict.NEVER, "delivered to the wrong consumer", details);
-        for (Copy other : consumer.source.copies) {
-            if (other.state == Copy.State.READY && precedes(other, copy)) {
+        for (Copy other : indexOf(consumer).ready) {
+            if (other == copy) {
+                break;
+            } else if (precedes(other, copy)) {
                 Verdict verdict = verdict(consumer, other);
                 boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
                         ? verdict != Verdict.NEVER
@@ -58,6 +65,7 @@ final class DispatchRules {
         copy.state = Copy.State.DELIVERED;
         copy.holder = consumer;
         copy.delivery = delivery;
+        indexOf(consumer).onDelivered(copy);
     }
 
     static void checkContent(Copy copy, Delivery delivery) {
@@ -90,9 +98,9 @@ final class DispatchRules {
 
     /** A consumer that still has credit must have got all that it can. */
     void checkNothingIsWithheld(Receiver consumer) {
-        for (Copy copy : consumer.source.copies) {
+        for (Copy copy : indexOf(consumer).ready) {
             Violation.unless(
-                    copy.state != Copy.State.READY || verdict(consumer, copy) != Verdict.MUST,
+                    verdict(consumer, copy) != Verdict.MUST,
                     "message is not delivered",
                     () -> copy + " to " + consumer + topology.describe(consumer.source.address));
         }
@@ -119,17 +127,17 @@ final class DispatchRules {
         return exclusive.compareTo(grouped) < 0 ? exclusive : grouped;
     }
 
-    private static Verdict byExclusivity(Receiver consumer) {
+    private Verdict byExclusivity(Receiver consumer) {
         Source source = consumer.source;
         if (source.exclusivity == Source.Exclusivity.OFF) {
             return Verdict.MUST;
         }
         boolean isOwned = source.owner != null && source.owner != consumer && !source.owner.isClosed;
-        List<Copy> elsewhere = source.copies.stream()
-                .filter(copy -> copy.isInFlight() && copy.holder != consumer)
+        List<Receiver> elsewhere = indexOf(consumer).holders.stream()
+                .filter(holder -> holder != consumer)
                 .toList();
         if (source.exclusivity == Source.Exclusivity.ON
-                && (isOwned || elsewhere.stream().anyMatch(copy -> isInOtherSession(copy, consumer)))) {
+                && (isOwned || elsewhere.stream().anyMatch(holder -> isInOtherSession(holder, consumer)))) {
             return Verdict.NEVER;
         }
         // A source that has become exclusive chooses its consumer when nothing is in flight.
@@ -137,23 +145,20 @@ final class DispatchRules {
         return source.consumers.size() == 1 && elsewhere.isEmpty() && !isChoosing ? Verdict.MUST : Verdict.MAY;
     }
 
-    private static boolean isInOtherSession(Copy copy, Receiver consumer) {
-        return copy.holder != null && !copy.holder.session().equals(consumer.session());
+    private static boolean isInOtherSession(Receiver holder, Receiver consumer) {
+        return holder != null && !holder.session().equals(consumer.session());
     }
 
-    private static Verdict byGroup(Receiver consumer, Copy copy) {
+    private Verdict byGroup(Receiver consumer, Copy copy) {
         Verdict verdict = Verdict.MUST;
         if (copy.message().labels().group() == null) {
             return verdict;
         }
-        for (Copy other : consumer.source.copies) {
-            if (!other.sharesGroupWith(copy) || other.state == Copy.State.READY || other.state == Copy.State.DELAYED) {
-                continue;
-            }
+        for (Copy other : indexOf(consumer).unsettled(copy.message().labels().group())) {
             boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
             boolean isAhead = Copy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
             boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;
-            if (isInOtherSession(other, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
+            if (isInOtherSession(other.holder, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
                 return Verdict.NEVER;
             }
             verdict = Verdict.MAY;

@@ -35,7 +35,6 @@ public final class ReferenceModel {
     private final BrokerSetup setup;
     private final Topology topology;
     private final Lifecycle lifecycle;
-    private final DispatchRules dispatch;
     private final Consumers consumers;
     private final Transactions transactions;
     private final Schedules schedules;
@@ -48,7 +47,6 @@ public final class ReferenceModel {
         topology = new Topology(setup);
         topology.nowMs = nowMs;
         lifecycle = new Lifecycle(topology);
-        dispatch = new DispatchRules(topology);
         consumers = new Consumers(topology, lifecycle);
         transactions = new Transactions(topology, lifecycle);
         schedules = new Schedules(topology);
@@ -224,7 +222,9 @@ public final class ReferenceModel {
             if (!isChanged) {
                 adoptOrder(browser);
                 sources.forEach(lifecycle::replaceValues);
-                isChanged = unexplained.removeIf(delivery -> explain(delivery, credited, delivered)) | schedules.fire()
+                DispatchRules dispatch = new DispatchRules(topology);
+                isChanged = unexplained.removeIf(delivery -> explain(dispatch, delivery, credited, delivered))
+                                | schedules.fire()
                         || evict(sources);
             }
         }
@@ -256,9 +256,10 @@ public final class ReferenceModel {
         return isAny;
     }
 
-    private boolean explain(Delivery delivery, Map<Source, Long> credited, List<Copy> delivered) {
+    private boolean explain(
+            DispatchRules dispatch, Delivery delivery, Map<Source, Long> credited, List<Copy> delivered) {
         Receiver consumer = consumers.get(delivery.consumer());
-        Copy copy = consumer == null ? null : DispatchRules.find(consumer, delivery);
+        Copy copy = consumer == null ? null : dispatch.find(consumer, delivery);
         if (copy != null) {
             dispatch.deliver(consumer, copy, delivery, credited.getOrDefault(consumer.source, 0L) == 1);
             delivered.add(copy);
@@ -267,6 +268,7 @@ public final class ReferenceModel {
     }
 
     private void checkConsumersWithCredit(List<Copy> delivered) {
+        DispatchRules dispatch = new DispatchRules(topology);
         Map<Source, List<Copy>> bySource = delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
         for (Receiver consumer : consumers.all()) {
             if (consumer.credit > 0) {
@@ -297,16 +299,18 @@ public final class ReferenceModel {
     private static void adoptOrder(List<Copy> copies, List<Delivery> browsed) {
         Deque<Long> orders =
                 copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
-        Map<String, List<Copy>> byId = copies.stream()
-                .collect(Collectors.groupingBy(copy -> copy.message().id()));
+        Map<String, Deque<Copy>> byId = copies.stream()
+                .collect(Collectors.groupingBy(copy -> copy.message().id(), Collectors.toCollection(ArrayDeque::new)));
         Set<Copy> unseen = new LinkedHashSet<>(copies);
         for (Delivery seen : browsed.stream()
                 .sorted(Comparator.comparingLong(Delivery::tag).reversed())
                 .toList()) {
-            byId.getOrDefault(seen.id(), List.of()).stream()
-                    .filter(copy -> copy.matches(seen) && unseen.remove(copy))
-                    .findFirst()
-                    .ifPresent(copy -> copy.order = orders.removeLast());
+            Deque<Copy> candidates = byId.getOrDefault(seen.id(), new ArrayDeque<>());
+            candidates.stream().filter(copy -> copy.matches(seen)).findFirst().ifPresent(copy -> {
+                candidates.remove(copy);
+                unseen.remove(copy);
+                copy.order = orders.removeLast();
+            });
         }
         unseen.forEach(copy -> copy.order = orders.removeFirst());
         copies.forEach(copy -> copy.arrival.order = copy.order);
