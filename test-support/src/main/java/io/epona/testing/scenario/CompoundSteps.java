@@ -76,6 +76,10 @@ final class CompoundSteps {
     private static void delete(Run run, Address topic) {
         if (run.topology.find(topic) != null) {
             AdminSteps.delete(run, topic);
+            if (run.topology.isRestricted(topic)) {
+                // The pattern's limits now apply to what wildcard subscriptions have of it, and may evict at once.
+                run.verify();
+            }
             verifyIfNeeded(run);
         }
     }

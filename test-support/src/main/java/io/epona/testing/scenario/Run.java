@@ -181,17 +181,31 @@ final class Run {
 
     /** Lets the model catch up with what the broker has done by itself, and compares the two. */
     void verify() {
+        boolean hasRaced = false;
         try {
             compare();
-            model.takeRace();
+            hasRaced = model.takeRace();
+            if (hasRaced) {
+                compareQueues();
+            }
         } catch (Violation violation) {
-            if (!model.takeRace()) {
+            if (!hasRaced && !model.takeRace()) {
                 throw violation;
             }
             faults.checkHealth();
             throw new Inconclusive(violation);
         }
         faults.checkHealth();
+    }
+
+    /** Another outcome of a race may leave the same counts, and would then show as a failure of some later operation. */
+    private void compareQueues() {
+        for (Destination destination : topology.destinations()) {
+            Address queue = destination.address();
+            if (!queue.isTopic() && !queue.isTemporary()) {
+                model.sweeps().checkBrowsed(queue, Selector.ALL, clients.browse(queue, Selector.ALL));
+            }
+        }
     }
 
     private void compare() {
