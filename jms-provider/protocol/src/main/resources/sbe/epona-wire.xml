@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/wire-protocol.md says what each one means.
      A field is only ever added at the end of a block, with sinceVersion; an id is never used again. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="13" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="14" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -519,6 +519,11 @@
 
     <sbe:message name="Reload" id="93" sinceVersion="9">
         <field name="request" id="1" type="uint32" />
+    </sbe:message>
+
+    <sbe:message name="StepDown" id="104" sinceVersion="14">
+        <field name="request" id="1" type="uint32" />
+        <field name="term" id="2" type="int64" />
     </sbe:message>
 
     <!-- Reports: rows of which each has a cell for every column -->

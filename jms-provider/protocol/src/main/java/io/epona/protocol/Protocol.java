@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 13;
+    public static final int VERSION = 14;
 
     /** The lowest one: that of the first release. */
     public static final int MIN_VERSION = 7;
@@ -28,6 +28,8 @@ public final class Protocol {
     public static final int BEGINNING_VERSION = 11;
     /** The version from which on a broker finds an unfinished replay by its name. */
     public static final int REPLAY_NAME_VERSION = 12;
+    /** The version from which on an administrator can have the leader of a cluster step down. */
+    public static final int STEP_DOWN_VERSION = 14;
 
     /** No more connections share a socket. */
     public static final int MAX_LINKS = 1_000;

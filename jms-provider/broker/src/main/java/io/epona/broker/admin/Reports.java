@@ -49,7 +49,7 @@ public final class Reports implements RequestHandler {
 
     public Reports(
             Subjects subjects,
-            ClusterRequests cluster,
+            Leadership leadership,
             CoreSettings settings,
             Access access,
             Answers answers,
@@ -64,7 +64,7 @@ public final class Reports implements RequestHandler {
         byName.put(
                 "status",
                 new StatusReport(state, deliveries, subjects.throttle(), settings, connections, log.journal(), clock));
-        byName.put("cluster", new ClusterReport(cluster::view));
+        byName.put("cluster", new ClusterReport(leadership::view));
         byName.put("syncs", new SyncReport(log.journal()));
         byName.put("stages", new StageReport(deliveries.stages()));
         byName.put("connections", new ConnectionReport(connections));

@@ -3,6 +3,7 @@ package io.epona.broker.core;
 import io.epona.broker.admin.Administration;
 import io.epona.broker.admin.Beginnings;
 import io.epona.broker.admin.ClusterRequests;
+import io.epona.broker.admin.Leadership;
 import io.epona.broker.admin.Replays;
 import io.epona.broker.admin.Reports;
 import io.epona.broker.admin.ScheduleRequests;
@@ -113,7 +114,7 @@ public final class BrokerCore {
     private final Timetable timetable;
     private final Gathering gathering;
     private final FormerHolders formerHolders;
-    private final ClusterRequests cluster = new ClusterRequests();
+    private final Leadership leadership = new Leadership();
     private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
     private boolean isUpkeepScheduled;
     private boolean isWriteScheduled;
@@ -199,8 +200,9 @@ public final class BrokerCore {
                         new Replays(new Replays.Means(state, throttle, loop, answers), log, isDurable, clock),
                         new Beginnings(state, latecomers, log, isDurable, loop, answers),
                         new ScheduleRequests(state, timetable, answers),
+                        new ClusterRequests(leadership, loop, answers),
                         new BranchRequests(branches, completion, loop, answers),
-                        new Reports(subjects, cluster, service.settings(), service.access(), answers, clock)));
+                        new Reports(subjects, leadership, service.settings(), service.access(), answers, clock)));
     }
 
     private Inquiries inquiries() {
@@ -301,9 +303,9 @@ public final class BrokerCore {
         commonVersion = versionOfAllNodes;
     }
 
-    /** For the leader of a cluster, before it {@linkplain #start serves}: lets administrators inspect the cluster. */
+    /** For the leader of a cluster, before it {@linkplain #start serves}: lets administrators inspect it and step down. */
     public void attach(Agreement agreement) {
-        cluster.attach(agreement);
+        leadership.attach(agreement);
     }
 
     private void onWork(MessageQueue queue) {

@@ -20,6 +20,7 @@ import io.epona.protocol.wire.ReplayMessagesEncoder;
 import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
+import io.epona.protocol.wire.StepDownEncoder;
 import io.epona.testing.driver.Address;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.DestinationState;
@@ -362,6 +363,19 @@ final class WireAdmin implements AdminDriver {
                         .request(request)
                         .limit())
                 .accepted();
+        stepDown();
+    }
+
+    private void stepDown() {
+        String rejection = wire.ask(request -> new StepDownEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .term(0)
+                        .limit())
+                .error();
+        if (rejection == null || !rejection.contains("not part of a cluster")) {
+            throw new AssertionError("a single broker must reject a step-down: response=" + rejection);
+        }
     }
 
     private void readReport(String report, String about) {

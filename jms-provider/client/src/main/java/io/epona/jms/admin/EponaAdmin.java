@@ -223,6 +223,17 @@ public final class EponaAdmin implements AutoCloseable {
         administration.reload();
     }
 
+    /**
+     * Has the leader of a cluster step down. Returns before the next one is elected; does nothing if the term has ended.
+     *
+     * @param term the leader's, from the report {@code cluster}
+     * @throws JMSException with code {@code EPONA-5003} if the other nodes are no quorum, or the broker is not clustered
+     */
+    public void stepDown(long term) throws JMSException {
+        requireVersion(Protocol.STEP_DOWN_VERSION);
+        administration.stepDown(term);
+    }
+
     /** Creates a queue; one that exists stays as it is. */
     public void createQueue(String name) throws JMSException {
         administration.create(DestinationKind.QUEUE, name);

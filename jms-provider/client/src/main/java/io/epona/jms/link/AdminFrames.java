@@ -19,6 +19,7 @@ import io.epona.protocol.wire.ReplayMessagesEncoder;
 import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
+import io.epona.protocol.wire.StepDownEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -69,6 +70,13 @@ final class AdminFrames {
         return new Frame(FIXED_LENGTH, (buffer, offset, header) -> {
             ReloadEncoder reload = new ReloadEncoder().wrapAndApplyHeader(buffer, offset, header);
             return Protocol.HEADER_LENGTH + reload.request(request).encodedLength();
+        });
+    }
+
+    static Frame stepDown(int request, long term) {
+        return new Frame(FIXED_LENGTH, (buffer, offset, header) -> {
+            StepDownEncoder stepDown = new StepDownEncoder().wrapAndApplyHeader(buffer, offset, header);
+            return Protocol.HEADER_LENGTH + stepDown.request(request).term(term).encodedLength();
         });
     }
 

@@ -88,6 +88,11 @@ public final class Administration {
         ask(AdminFrames::reload, "reload");
     }
 
+    /** Blocks until the leader of this term has agreed to step down, or a later one responds. */
+    public void stepDown(long term) throws JMSException {
+        ask(number -> AdminFrames.stepDown(number, term), "step down term=" + term);
+    }
+
     /** Some rows of a report, each with its values by name, and behind which place there are more. */
     public record ReportPage(List<Map<String, Object>> rows, long next, boolean isComplete) {}
 

@@ -10,16 +10,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         sortOptions = false,
-        description = "Shows how the nodes of a cluster are doing.",
+        description = "Inspects and operates a cluster.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
-        subcommands = ClusterStatusCommand.class)
+        subcommands = {ClusterStatusCommand.class, ClusterCanStopCommand.class, ClusterStepDownCommand.class})
 public final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? status");
+        throw new ParameterException(
+                spec.commandLine(),
+                "which command? " + String.join(", ", spec.subcommands().keySet()));
     }
 }

@@ -1,15 +1,17 @@
 package io.epona.server.cluster;
 
+import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
 import io.epona.cluster.NodeFormat;
-import io.epona.server.LogConfigurator.LogLevel;
+import io.epona.server.monitor.ClusterFields;
+import io.epona.server.shell.AdminOptions;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;
 import io.epona.server.text.Json;
 import io.epona.server.text.Table;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** Prints what a node knows of its cluster. */
@@ -30,8 +33,9 @@ import picocli.CommandLine.Spec;
         name = "status",
         sortOptions = false,
         description = {
-            "Asks a node on this machine which one leads. The one that leads also tells how far each is behind, in bytes,",
-            "and for how long it has been silent. Also shows the active effects version, and the highest that each node supports."
+            "Shows which node leads, the active effects version, and the highest that each node supports.",
+            "With --url it asks the leader, and shows each node's role, its lag in bytes, for how long it has been silent, and",
+            "what needs attention. Without --url it asks the node of --data on this machine."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
@@ -49,20 +53,35 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
             description = "The node's data directory (default: ${DEFAULT-VALUE}).")
     private Path data;
 
-    @Option(names = "--json", description = "Prints one JSON object.")
-    private boolean isJson;
-
     @Mixin
-    private LogOptions log;
+    private AdminOptions options;
 
     @Override
     public boolean isVerbose() {
-        return log.isVerbose();
+        return options.isVerbose();
     }
 
     @Override
-    public Integer call() throws CommandException {
-        log.apply(LogLevel.WARN);
+    public Integer call() throws CommandException, JMSException, IOException {
+        options.begin();
+        ParseResult given = spec.commandLine().getParseResult();
+        if (!given.hasMatchedOption("--url") && !given.hasMatchedOption("--user")) {
+            return askLocalNode();
+        } else if (given.hasMatchedOption("--data")) {
+            throw new CommandException(ExitCode.USAGE, "--data excludes --url and --user", null);
+        }
+        ClusterView view = LeaderView.read(options);
+        PrintWriter out = spec.commandLine().getOut();
+        if (options.isJson()) {
+            out.println(Json.of(ClusterFields.of(view)));
+        } else {
+            ClusterTable.print(view, out);
+        }
+        out.flush();
+        return view.hasQuorum() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private int askLocalNode() throws CommandException {
         ClusterStatus status;
         try {
             status = ClusterStatus.read(data, TIMEOUT);
@@ -72,7 +91,7 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
         List<Optional<NodeFormat>> formats =
                 status.members().stream().map(ClusterStatus.Member::askFormat).toList();
         PrintWriter out = spec.commandLine().getOut();
-        if (isJson) {
+        if (options.isJson()) {
             out.println(Json.of(fields(status, formats)));
         } else {
             out.println(status.leader() < 0 ? "no node leads" : "node " + status.leader() + " leads");

@@ -1,13 +1,44 @@
 package io.epona.server.console;
 
+import io.epona.broker.replica.ClusterView;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.ErrorCode;
+import io.epona.server.cluster.Succession;
 import io.epona.server.http.Answer;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.Request;
 import io.epona.server.monitor.ClusterFields;
+import jakarta.jms.JMSException;
+import java.time.Duration;
+import java.util.Optional;
 
 /** The cluster that this node belongs to. */
 final class ClusterPages {
     Answer status(Request request) throws HttpException {
         return Answer.json(ClusterFields.of(request.cluster()));
+    }
+
+    /** Responds once another node leads. */
+    Answer stepDown(Request request) throws HttpException, JMSException {
+        EponaAdmin admin = request.login().admin();
+        ClusterView.Member former = request.cluster().self();
+        try {
+            admin.stepDown(former.term());
+        } catch (JMSException e) {
+            if (ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())) {
+                throw new HttpException(HttpException.CONFLICT, e.getMessage());
+            }
+            throw e;
+        }
+        Succession succession = Succession.await(
+                        former, () -> Optional.of(request.cluster()), Duration.ofMillis(Succession.TIMEOUT_MS))
+                .orElseThrow(() -> new HttpException(
+                        HttpException.UNAVAILABLE,
+                        "leader stepped down, but no other is known yet: waitedMs=" + Succession.TIMEOUT_MS));
+        Optional<String> failure = succession.failure();
+        if (failure.isPresent()) {
+            throw new HttpException(HttpException.CONFLICT, failure.get());
+        }
+        return Answer.json(succession.fields());
     }
 }

@@ -23,6 +23,7 @@ public final class Console {
         List<Route> routes = new ArrayList<>(StaticFile.routes());
         routes.add(new Route(GET, "/api/overview", broker::overview, Workload.DESTINATIONS));
         routes.add(new Route(GET, "/api/cluster", cluster::status));
+        routes.add(Route.post("/api/cluster/step-down", cluster::stepDown));
         routes.add(new Route(GET, "/api/syncs", broker::syncs));
         routes.add(new Route(GET, "/api/stages", broker::stages));
         routes.add(Route.post("/api/reload", broker::reload));

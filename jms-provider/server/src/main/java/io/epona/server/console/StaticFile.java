@@ -18,6 +18,7 @@ record StaticFile(String path, String name, String type) {
             new StaticFile("/", "index.html", "text/html; charset=utf-8"),
             new StaticFile("/console.css", "console.css", "text/css; charset=utf-8"),
             new StaticFile("/console.js", "console.js", SCRIPT),
+            new StaticFile("/cluster.js", "cluster.js", SCRIPT),
             new StaticFile("/page.js", "page.js", SCRIPT),
             new StaticFile("/queue.js", "queue.js", SCRIPT),
             new StaticFile("/time.js", "time.js", SCRIPT),

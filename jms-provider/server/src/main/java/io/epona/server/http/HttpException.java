@@ -23,7 +23,7 @@ public final class HttpException extends Exception {
     /** A bug. */
     static final int INTERNAL_ERROR = 500;
     /** The broker cannot, for now. */
-    static final int UNAVAILABLE = 503;
+    public static final int UNAVAILABLE = 503;
 
     private static final long serialVersionUID = 1L;
 

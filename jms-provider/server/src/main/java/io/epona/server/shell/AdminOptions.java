@@ -49,7 +49,11 @@ public final class AdminOptions {
 
     /** Connects. The caller closes the connection. */
     public EponaAdmin connect() throws CommandException, JMSException, IOException {
-        String password = broker.password();
+        return connect(broker.password());
+    }
+
+    /** Likewise, for a command that connects repeatedly and must ask for the password only once. */
+    public EponaAdmin connect(String password) throws CommandException, JMSException {
         try {
             return EponaAdmin.connect(broker.url(), broker.user(), password);
         } catch (IllegalArgumentException e) {

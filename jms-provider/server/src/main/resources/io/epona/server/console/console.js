@@ -1,5 +1,6 @@
 // The console: which page is shown, and when it asks the broker again.
 import { action, age, ask, bytes, count, h, link, question, render, table, tell, tile, time } from "./page.js";
+import { cluster, isStandby, offerCluster } from "./cluster.js";
 import { addressOf, consumerColumns, destinationPage } from "./queue.js";
 import { schedules, search, trace } from "./time.js";
 
@@ -19,10 +20,10 @@ const destinationColumns = [
 ];
 
 /** Where the console shows what a finding is about that is no destination. */
-const subjectPages = { transactions: "transactions", disk: "disk", memory: "disk" };
+const subjectPages = { transactions: "transactions", disk: "disk", memory: "disk", cluster: "cluster" };
 
 function subjectOf(finding) {
-    const page = subjectPages[finding.subject];
+    const page = subjectPages[finding.subject.replace(/^node \d+$/, "cluster")];
     return finding.subject.includes("://") ? link(finding.subject)
         : page ? h("a", { href: `#/${page}` }, finding.subject) : h("b", {}, finding.subject);
 }
@@ -224,7 +225,7 @@ function disk() {
     } };
 }
 
-const pages = { "": overview, destinations, search, schedules, clients, transactions, disk };
+const pages = { "": overview, destinations, search, schedules, clients, transactions, disk, cluster };
 /** Pages about one thing, and where they belong in the list of pages. */
 const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search"] };
 let page = null;
@@ -241,6 +242,10 @@ async function refresh() {
                 delete document.getElementById("state").dataset.lost;
             }
         } catch (error) {
+            if (error.status === 503 && location.hash !== "#/cluster" && await isStandby()) {
+                location.replace("#/cluster");
+                return;
+            }
             tell(error instanceof TypeError ? "The broker does not answer." : error.message, true);
             document.getElementById("state").dataset.lost = "yes";
         }
@@ -277,3 +282,4 @@ addEventListener("keydown", (event) => {
     }
 });
 open();
+offerCluster();

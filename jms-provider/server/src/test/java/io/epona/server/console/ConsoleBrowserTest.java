@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cluster.MonitoredNodes;
 import io.epona.server.http.HttpRig;
 import io.epona.server.http.Route;
 import io.epona.server.monitor.BrokerView;
@@ -103,6 +104,30 @@ class ConsoleBrowserTest {
                 assertEquals(true, bottom, problem);
             }
             look("trouble");
+            assertEquals(true, browser.value("document.getElementById('cluster').hidden"), "no cluster");
+        }
+    }
+
+    @Test
+    void shouldShowTheClusterOnEveryNodeAndStepDown(@TempDir Path directory) throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            browser.look(WIDE, false);
+            browser.open(nodes.url(1));
+            browser.awaitText("Node 0 at 10.0.0.1 leads");
+
+            browser.open(nodes.url(0));
+            browser.awaitText("All is well");
+            browser.await("!document.getElementById('cluster').hidden");
+            browser.value("document.getElementById('cluster').click()");
+            browser.awaitText("All members are healthy");
+            browser.value(click("Step down…"));
+            browser.value(click("Step down"));
+            browser.awaitText("Node 1 at 10.0.0.2 leads");
+
+            nodes.stop(2);
+            browser.open(nodes.url(1) + "#/cluster");
+            browser.awaitText("node 2 is unreachable");
+            look("cluster");
         }
     }
 

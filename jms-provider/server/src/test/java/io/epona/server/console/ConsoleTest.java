@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cluster.MonitoredNodes;
 import io.epona.server.http.Answer;
 import io.epona.server.http.HttpRig;
 import io.epona.server.http.Route;
@@ -50,18 +51,17 @@ class ConsoleTest {
 
     /** Asks, and checks that the answer is as described. */
     private static Map<?, ?> ask(HttpRig rig, String method, String path) throws Exception {
-        HttpResponse<String> answer = rig.ask(method, path, null);
+        return described(rig.ask(method, path, null));
+    }
+
+    private static Map<?, ?> described(HttpResponse<String> answer) throws Exception {
+        String method = answer.request().method();
+        String path = answer.uri().getPath();
         assertEquals(200, answer.statusCode(), path + " " + answer.body());
         Map<?, ?> document = description();
         Object schema = document.get("paths");
         for (String name : List.of(
-                path.replaceFirst("\\?.*", ""),
-                method.toLowerCase(Locale.ROOT),
-                "responses",
-                "200",
-                "content",
-                "application/json",
-                "schema")) {
+                path, method.toLowerCase(Locale.ROOT), "responses", "200", "content", "application/json", "schema")) {
             schema = ((Map<?, ?>) schema).get(name);
         }
         Object value = Schema.parse(answer.body());
@@ -167,6 +167,19 @@ class ConsoleTest {
             try (JMSConsumer late = context.createSharedDurableConsumer(context.createTopic("news"), "late")) {
                 assertEquals(NASTY, late.receiveBody(String.class, 10_000));
             }
+        }
+    }
+
+    @Test
+    void shouldDescribeTheCluster() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            assertEquals(
+                    1,
+                    described(nodes.ask(0, "POST", "/api/cluster/step-down", null))
+                            .get("leader"));
+            nodes.stop(2);
+
+            assertEquals(2, described(nodes.get(0, "/api/cluster")).get("healthy"));
         }
     }
 

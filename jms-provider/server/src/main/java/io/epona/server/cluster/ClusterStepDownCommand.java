@@ -1,0 +1,99 @@
+package io.epona.server.cluster;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.monitor.ClusterRows;
+import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CommandException;
+import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.Verbose;
+import io.epona.server.shell.VersionLine;
+import io.epona.server.text.Json;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Moves the leadership to another node. */
+@Command(
+        name = "step-down",
+        sortOptions = false,
+        description = {
+            "Has the leader step down, and waits until another node leads. Give all nodes in --url.",
+            "It is rejected if the other nodes are no quorum."
+        },
+        versionProvider = VersionLine.class,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:another node leads",
+            "1:rejected or failed; standard error says why",
+            "2:command line not understood",
+            "4:the leader stepped down, and no other has responded in time"
+        })
+final class ClusterStepDownCommand implements Callable<Integer>, Verbose {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStepDownCommand.class);
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "MS",
+            description = "How long to wait for the next leader, in milliseconds (default: ${DEFAULT-VALUE}).")
+    private int timeoutMs = Succession.TIMEOUT_MS;
+
+    @Mixin
+    private AdminOptions options;
+
+    @Override
+    public boolean isVerbose() {
+        return options.isVerbose();
+    }
+
+    @Override
+    public Integer call() throws CommandException, JMSException, IOException {
+        options.begin();
+        if (timeoutMs < 0) {
+            throw new CommandException(ExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);
+        }
+        String password = options.broker().password();
+        ClusterView.Member former;
+        try (EponaAdmin admin = options.connect(password)) {
+            former = LeaderView.read(admin).self();
+            admin.stepDown(former.term());
+        }
+        Succession succession = Succession.await(former, () -> poll(password), Duration.ofMillis(timeoutMs))
+                .orElseThrow(() -> new CommandException(
+                        ExitCode.INCOMPLETE,
+                        "leader stepped down, but no other responds; does --url have all nodes? node=" + former.node()
+                                + " waitedMs=" + timeoutMs,
+                        null));
+        Optional<String> failure = succession.failure();
+        if (failure.isPresent()) {
+            throw new CommandException(ExitCode.FAILED, failure.get(), null);
+        }
+        try (PrintWriter out = options.output()) {
+            out.println(
+                    options.isJson()
+                            ? Json.of(succession.fields())
+                            : "node " + former.node() + " stepped down, node "
+                                    + succession.leader().node() + " leads in term "
+                                    + succession.leader().term());
+        }
+        return ExitCode.OK;
+    }
+
+    /** On a new connection, since a lost one would block for its {@code resumeTimeoutMs}. */
+    private Optional<ClusterView> poll(String password) throws CommandException {
+        try (EponaAdmin admin = options.connect(password)) {
+            return ClusterRows.read(admin);
+        } catch (JMSException e) {
+            LOGGER.debug("no leader responds yet: cause={}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+// The cluster as this node sees it. It is the only page that a follower can show.
+import { action, age, ask, bytes, count, h, question, render, table, tile } from "./page.js";
+
+function label(role) {
+    return role.replace("_", " ");
+}
+
+function memberColumns(view) {
+    const ifHeard = (show) => (member) => member.role === "unreachable" ? "–" : show(member);
+    return [
+        { title: "Node", show: (member) => member.node === view.node ? `${member.node} (this one)` : `${member.node}` },
+        { title: "Address", name: true, show: (member) => member.address },
+        { title: "Role", show: (member) => h("span", { class: member.healthy && !member.alarm ? undefined : "bad" },
+            label(member.role) + (member.alarm ? ", diverged" : "")) },
+        { title: "Term", number: true, show: (member) => member.term < 0 ? "–" : count(member.term) },
+        { title: "Commit position", number: true, show: (member) => count(member.logPosition) },
+        { title: "Lag", number: true, show: (member) => view.leader < 0 ? "–" : bytes(member.behind) },
+        { title: "Silent for", number: true, show: (member) => member.silentMs < 1000 ? "–" : age(member.silentMs) },
+        { title: "Supports effects", number: true, show: (member) => count(member.supportedEffectsVersion) },
+        { title: "Encrypted", show: ifHeard((member) => member.encrypted ? "yes" : "no") },
+        { title: "Can stop", show: ifHeard((member) => member.canStop ? "yes" : "no") },
+    ];
+}
+
+function leadership(view) {
+    if (view.leader === view.node) {
+        return `This is node ${view.node}, the leader.`;
+    }
+    const self = `This is node ${view.node} (${label(view.role)}).`;
+    return view.leader < 0 ? `${self} It knows no leader.`
+        : `${self} Node ${view.leader} at ${view.members[view.leader].address.replace(/:\d+$/, "")} leads, and its console has the other pages.`;
+}
+
+async function stepDown() {
+    if (!await question("Have the leader step down? Clients pause until another node leads.", "Step down")) {
+        return null;
+    }
+    return `node ${(await ask("cluster/step-down", {}, "POST")).leader} leads`;
+}
+
+export function cluster() {
+    const root = h("div");
+    const button = action("Step down…", stepDown, "danger");
+    return { root, refresh: async () => {
+        const view = await ask("cluster");
+        const findings = view.findings.map((finding) =>
+            h("li", {}, h("b", {}, finding.subject), ` ${finding.problem}`, h("code", {}, finding.remedy)));
+        render(root,
+            h("h1", {}, "Cluster"),
+            h("p", {}, leadership(view)),
+            findings.length === 0 ? h("p", { class: "well" }, "All members are healthy.") : h("ul", { class: "findings" }, findings),
+            h("div", { class: "tiles" },
+                tile("healthy members", `${view.healthy} of ${view.members.length}`, view.healthy < view.members.length),
+                tile("quorum", count(view.quorum), !view.majority),
+                tile("elections", count(view.elections)),
+                tile("resyncs", count(view.resyncs)),
+                view.resyncTotalBytes > 0 ? tile(`resynced of ${bytes(view.resyncTotalBytes)}`, bytes(view.resyncCopiedBytes)) : null,
+                tile("dropped datagrams", count(view.droppedDatagrams), view.droppedDatagrams > 0),
+                tile("effects version", count(view.effectsVersion))),
+            h("h2", {}, "Members"),
+            table(memberColumns(view), view.members),
+            view.leader === view.node ? h("div", { class: "bar" }, button) : null,
+            view.clusterId ? h("p", { class: "faint" }, `Cluster id ${view.clusterId}`) : null);
+    } };
+}
+
+/** Whether this is a node of a cluster that serves no clients. */
+export function isStandby() {
+    return ask("cluster").then((view) => view.role !== "leader", () => false);
+}
+
+/** Adds the page to the navigation, unless this is a single broker or the user may not see it. */
+export function offerCluster() {
+    const entry = document.getElementById("cluster");
+    return ask("cluster").then(() => entry.hidden = false, (error) => entry.hidden = [403, 404].includes(error.status));
+}

@@ -1,0 +1,136 @@
+package io.epona.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.users.Audit;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.ErrorCode;
+import io.epona.server.cli.CliRun;
+import io.epona.server.http.HttpRig;
+import io.epona.server.monitor.ClusterRows;
+import jakarta.jms.JMSException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The commands of {@code epona cluster} that work remotely. */
+@Tag("slow")
+class ClusterCommandsTest {
+    private static final String STEP_DOWN = "/api/cluster/step-down";
+
+    @TempDir
+    private Path directory;
+
+    private static CliRun cluster(String url, String arguments) {
+        return CliRun.run("", ("cluster " + arguments + " --url " + url).split(" "));
+    }
+
+    private static void assertRun(CliRun run, int exitCode, String... parts) {
+        assertEquals(exitCode, run.exitCode(), run.toString());
+        for (String part : parts) {
+            assertTrue(run.toString().contains(part), part + " is not in " + run);
+        }
+    }
+
+    @Test
+    void shouldShowTheLeadersViewAndWhichNodesCanStop() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            assertRun(cluster(nodes.uri(), "can-stop 0"), 0, "node 0 can stop: remaining=2 quorum=2");
+            assertRun(cluster(nodes.uri(), "can-stop 3"), 2, "no such node");
+            assertRun(cluster(nodes.uri(1), "can-stop 0"), 1, "no broker could be reached");
+            assertRun(cluster(nodes.uri(), "status --data here"), 2, "--data excludes --url");
+            nodes.stop(2);
+
+            assertRun(cluster(nodes.uri(), "can-stop 1"), 4, "node 1 cannot stop", "! node 2 is unreachable");
+            assertRun(cluster(nodes.uri(), "can-stop 2 --json"), 0, "\"canStop\":true");
+            assertRun(cluster(nodes.uri(), "status"), 0, "node 0 leads", "10.0.0.2:7670", "! node 2 is unreachable");
+            MemoryNodes.await(
+                    () -> cluster(nodes.uri(), "status --json")
+                            .out()
+                            .equals(nodes.get(0, "/api/cluster").body().lines().toList()),
+                    "the command and the route have the same JSON");
+        }
+    }
+
+    @Test
+    void shouldStepDownUnlessTheOthersAreNoQuorum() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            assertRun(cluster(nodes.uri(), "step-down"), 0, "node 0 stepped down, node 1 leads in term 2");
+            nodes.awaitLeader(1);
+            assertRun(cluster(nodes.uri(1), "step-down --timeout 0"), 4, "does --url have all nodes?");
+            nodes.awaitLeader(2);
+            assertEquals(503, nodes.ask(1, "POST", STEP_DOWN, null).statusCode(), "follower");
+            nodes.stop(0);
+
+            assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes are no quorum");
+            assertEquals(409, nodes.ask(2, "POST", STEP_DOWN, null).statusCode());
+            assertRun(cluster(nodes.uri(), "status"), 0, "node 2 leads");
+        }
+    }
+
+    @Test
+    void shouldNotDeposeTheNextLeaderForARepeatedRequest() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null);
+                EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
+            admin.stepDown(1);
+            nodes.awaitLeader(1);
+
+            admin.stepDown(1);
+
+            assertEquals(2, ClusterRows.read(admin).orElseThrow().self().term());
+            JMSException early = assertThrows(JMSException.class, () -> admin.stepDown(3));
+            assertEquals(ErrorCode.ILLEGAL_STATE.label(), early.getErrorCode());
+        }
+    }
+
+    @Test
+    void shouldRequirePermissionToStepDownAndAuditIt() throws Exception {
+        Path users = directory.resolve("users");
+        HttpRig.addUser(users, "watch", "monitor");
+        HttpRig.addUser(users, "ops", "admin");
+        String as =
+                " --password-file " + Files.writeString(directory.resolve("password"), HttpRig.PASSWORD) + " --user ";
+        Logger audit = (Logger) LoggerFactory.getLogger(Audit.LOGGER_NAME);
+        Level level = audit.getLevel();
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        audit.addAppender(lines);
+        audit.setLevel(Level.INFO);
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, users)) {
+            assertRun(cluster(nodes.uri(), "can-stop 0" + as + "watch"), 0);
+            assertRun(cluster(nodes.uri(), "step-down" + as + "watch"), 1, "not allowed");
+            assertEquals(403, nodes.ask(0, "POST", STEP_DOWN, "watch").statusCode());
+            assertRun(cluster(nodes.uri(), "step-down --json" + as + "ops"), 0, "\"leader\":1");
+        } finally {
+            audit.detachAppender(lines);
+            audit.setLevel(level);
+        }
+
+        List<String> stepDowns = lines.list.stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .filter(line -> line.startsWith("stepped down"))
+                .map(line -> line.replaceFirst(" from=\\S+", ""))
+                .toList();
+        assertEquals(List.of("stepped down: user=ops term=1"), stepDowns);
+    }
+
+    @Test
+    void shouldRejectTheCommandsOnASingleBroker() throws Exception {
+        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
+            for (String command : List.of("status", "can-stop 0", "step-down")) {
+                assertRun(cluster(broker.uri(), command), 1, "not part of a cluster");
+            }
+        }
+    }
+}
