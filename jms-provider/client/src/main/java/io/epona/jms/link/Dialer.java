@@ -11,8 +11,11 @@ import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.Transports;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,8 +27,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Tries the hosts of a URI in turn, each once a round, starting after the one tried last. An attempt lasts until its owner
- * says that it succeeded or failed. Event loop only.
+ * Tries the {@linkplain DialTargets addresses of a URI} in turn. An attempt lasts until its owner says that it succeeded or
+ * failed. Event loop only.
  */
 final class Dialer {
     private final EponaUri uri;
@@ -34,12 +37,15 @@ final class Dialer {
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<Failure> onRoundFailed;
     private final int timeoutMs;
+    private final DialTargets targets;
     private final Set<String> reasons = new LinkedHashSet<>();
     /** That of an attempt for which waiting may not help, if there was one in this round. */
     private ErrorCode code = ErrorCode.CONNECT_FAILED;
 
-    private int nextHost;
-    private int remainingAttempts;
+    /** Whether a broker, or its certificate, has ruled out an attempt of this round. */
+    private boolean isRejected;
+    /** Whether a socket was ever accepted and then closed without a word, as by a load balancer that has picked a follower. */
+    private boolean wasDropped;
     /** Numbers the attempts, so that what belongs to a former one is recognised; it changes when an attempt ends. */
     private int attempt;
 
@@ -65,6 +71,7 @@ final class Dialer {
         this.onConnected = onConnected;
         this.onRoundFailed = onRoundFailed;
         this.timeoutMs = uri.option(UriOption.CONNECT_TIMEOUT_MS);
+        this.targets = new DialTargets(uri.hosts());
     }
 
     void startRound() {
@@ -76,7 +83,8 @@ final class Dialer {
     void allowRound() {
         reasons.clear();
         code = ErrorCode.CONNECT_FAILED;
-        remainingAttempts = Math.max(1, uri.hosts().size());
+        isRejected = false;
+        targets.startRound();
         startTimer();
     }
 
@@ -84,7 +92,7 @@ final class Dialer {
         stop();
         int current = attempt;
         timer = loop.schedule(
-                () -> failed(current, unreachable("no answer within connectTimeoutMs=" + timeoutMs)),
+                () -> failed(current, unreachable("no answer within connectTimeoutMs=" + timeoutMs), false),
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
     }
@@ -100,14 +108,24 @@ final class Dialer {
 
     /** The attempt under way has failed: goes on with the next host, or ends the round. */
     void fail(Failure reason) {
-        failed(attempt, reason);
+        failed(attempt, reason, reason.equals(FrameReader.LOST));
+    }
+
+    /** Whether several nodes may be behind the URI, so that a failed round may only mean that they are electing a leader. */
+    boolean mayReachCluster() {
+        return targets.areSeveral() || wasDropped && uri.vmName() == null;
+    }
+
+    /** Whether a first connection should be tried again after the round that has just failed. */
+    boolean isWorthRetrying() {
+        return mayReachCluster() && !isRejected;
     }
 
     private static Failure unreachable(String text) {
         return new Failure(ErrorCode.CONNECT_FAILED, text);
     }
 
-    private void failed(int failedAttempt, Failure reason) {
+    private void failed(int failedAttempt, Failure reason, boolean isDrop) {
         if (failedAttempt == attempt) {
             stop();
             if (isBeside) {
@@ -119,30 +137,42 @@ final class Dialer {
                 boolean isRejection =
                         reason.code() == ErrorCode.TLS_FAILED || reason.code() == ErrorCode.TOO_MANY_CONNECTIONS;
                 code = isRejection ? reason.code() : code;
+                isRejected |= isRejection && !isDrop;
+                wasDropped |= isDrop;
                 next();
             }
         }
     }
 
     private void next() {
-        if (remainingAttempts == 0) {
+        if (targets.isRoundOver()) {
             stop();
             onRoundFailed.accept(new Failure(code, String.join(", ", reasons)));
             return;
         }
-        remainingAttempts--;
         startTimer();
         int current = attempt;
+        if (targets.hasAddress()) {
+            connect(current);
+            return;
+        }
+        targets.nextHost();
         if (uri.vmName() != null) {
             target = "vm://" + uri.vmName();
             connectInVm(current);
         } else {
-            Host host = uri.hosts().get(nextHost);
-            nextHost = (nextHost + 1) % uri.hosts().size();
+            Host host = targets.host();
             target = host.name() + ":" + host.port();
             // Looking a name up can block, which would stop all connections of the process.
-            CompletableFuture.supplyAsync(() -> new InetSocketAddress(host.name(), host.port()), Dialer::resolve)
-                    .thenAcceptAsync(resolved -> connect(current, resolved, host), loop);
+            CompletableFuture.supplyAsync(() -> DialTargets.resolve(host), Dialer::resolve)
+                    .thenAcceptAsync(addresses -> onResolved(current, addresses), loop);
+        }
+    }
+
+    private void onResolved(int current, List<InetSocketAddress> addresses) {
+        if (current == attempt) {
+            targets.onResolved(addresses);
+            connect(current);
         }
     }
 
@@ -151,7 +181,7 @@ final class Dialer {
             Transports.connectInVm(uri.vmName(), endpoint(current))
                     .addListener(future -> onOutcome(current, future.cause()));
         } catch (RejectedExecutionException e) {
-            failed(current, unreachable("the broker's event loop has ended"));
+            failed(current, unreachable("the broker's event loop has ended"), false);
         }
     }
 
@@ -159,16 +189,18 @@ final class Dialer {
         return new Transports.Endpoint(loop, link -> connected(current, link));
     }
 
-    private void connect(int current, InetSocketAddress resolved, Host host) {
-        if (current == attempt) {
-            place = new SharedSockets.Place(resolved, uri.tls(), uri.tls() == null ? null : host.name());
-            isBeside = sockets.open(
-                    place,
-                    uri.option(UriOption.CONNECTIONS_PER_SOCKET),
-                    endpoint(current).listeners());
-            if (!isBeside) {
-                dial(current);
-            }
+    private void connect(int current) {
+        place = new SharedSockets.Place(
+                targets.nextAddress(),
+                uri.tls(),
+                uri.tls() == null ? null : targets.host().name());
+        target = targets.describe();
+        isBeside = sockets.open(
+                place,
+                uri.option(UriOption.CONNECTIONS_PER_SOCKET),
+                endpoint(current).listeners());
+        if (!isBeside) {
+            dial(current);
         }
     }
 
@@ -222,8 +254,17 @@ final class Dialer {
                     current,
                     new Failure(
                             isOfTls ? ErrorCode.TLS_FAILED : ErrorCode.CONNECT_FAILED,
-                            cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()));
+                            cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()),
+                    isDrop(cause));
         }
+    }
+
+    /** Whether the peer closed the socket during the TLS handshake, or reset it so early that even the connect failed. */
+    private static boolean isDrop(Throwable cause) {
+        return cause instanceof SSLException
+                ? cause.getCause() instanceof IOException && !(cause.getCause() instanceof SSLException)
+                : cause instanceof SocketException
+                        && String.valueOf(cause.getMessage()).contains("reset");
     }
 
     private FrameListener connected(int current, FrameLink link) {

@@ -26,7 +26,8 @@ final class FrameReader implements FrameListener {
         void onEnded(FrameReader reader, Failure reason);
     }
 
-    private static final Failure LOST = new Failure(ErrorCode.CONNECT_FAILED, "connection closed by the network");
+    /** Why a socket has ended if neither side gave a reason. */
+    static final Failure LOST = new Failure(ErrorCode.CONNECT_FAILED, "connection closed by the network");
 
     private final FrameLink link;
     private final Owner owner;

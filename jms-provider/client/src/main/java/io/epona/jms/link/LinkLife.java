@@ -121,9 +121,13 @@ final class LinkLife implements FrameReader.Owner {
     }
 
     private void startDialing() {
-        firstDeadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+        startFirstDeadline();
         moveTo(LinkState.DIALING);
         dialer.startRound();
+    }
+
+    private void startFirstDeadline() {
+        firstDeadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
     }
 
     /** Greets the broker on the first socket, or on a new one if it did not last. */
@@ -136,6 +140,7 @@ final class LinkLife implements FrameReader.Owner {
         isIntroducing = true;
         identity = identity.withClientId(clientId);
         if (state == LinkState.IDLE) {
+            startFirstDeadline();
             dialer.allowRound();
             greet();
         } else {
@@ -319,9 +324,7 @@ final class LinkLife implements FrameReader.Owner {
         dropUnwelcomed();
         if (state == LinkState.LOST) {
             resumption.onRoundFailed(reason.text());
-        } else if (reason.code() == ErrorCode.CONNECT_FAILED
-                && uri.hosts().size() > 1
-                && System.nanoTime() < firstDeadlineNs) {
+        } else if (dialer.isWorthRetrying() && System.nanoTime() < firstDeadlineNs) {
             // The nodes of a cluster may just be electing the one that serves.
             if (state == LinkState.GREETING) {
                 moveTo(LinkState.DIALING);

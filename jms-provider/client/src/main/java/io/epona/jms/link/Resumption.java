@@ -21,7 +21,6 @@ final class Resumption {
     private final Dialer dialer;
     private final Consumer<String> onGivenUp;
     private final long timeoutMs;
-    private final boolean hasSeveralHosts;
     private final Backoff backoff = new Backoff();
     private long lostAtNs;
     private boolean isLost;
@@ -35,7 +34,6 @@ final class Resumption {
         this.dialer = dialer;
         this.onGivenUp = onGivenUp;
         this.timeoutMs = uri.option(UriOption.RESUME_TIMEOUT_MS);
-        this.hasSeveralHosts = uri.hosts().size() > 1;
     }
 
     /** The connection was lost, or lost again before {@link #onLive}. */
@@ -61,7 +59,7 @@ final class Resumption {
     private void scheduleRound() {
         if (nextRound == null) {
             long delayMs = backoff.nextDelayMs();
-            boolean isElection = hasSeveralHosts && lostForMs() < ELECTION_MS;
+            boolean isElection = dialer.mayReachCluster() && lostForMs() < ELECTION_MS;
             nextRound = loop.schedule(
                     this::startNextRound, isElection ? Math.min(delayMs, QUICK_MS) : delayMs, TimeUnit.MILLISECONDS);
         }

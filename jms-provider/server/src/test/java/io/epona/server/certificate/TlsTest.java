@@ -11,6 +11,7 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
+import io.epona.server.proxy.DroppingBalancer;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSRuntimeException;
@@ -78,6 +79,16 @@ class TlsTest {
 
     private static void assertContains(String part, String text) {
         assertTrue(text.contains(part), text);
+    }
+
+    @Test
+    void shouldRetryAHandshakeThatABalancerDrops() throws Exception {
+        try (EponaBroker broker = start();
+                DroppingBalancer balancer = new DroppingBalancer(broker.port(), 2);
+                JMSContext context = connect("epona+tls://" + balancer.address() + "?connectTimeoutMs=60000&tlsTrust="
+                        + certificates.trust())) {
+            assertSendsAndReceives(context, "through");
+        }
     }
 
     @Test
@@ -153,7 +164,9 @@ class TlsTest {
         try (EponaBroker secure = start();
                 EponaBroker plain = EponaBroker.builder().inMemory().port(0).start()) {
             assertContains("connect with epona+tls://", refusal("EPONA-1016", "epona://127.0.0.1:" + secure.port()));
-            assertContains("does not speak TLS", refusal("EPONA-1016", "epona+tls://127.0.0.1:" + plain.port()));
+            assertContains(
+                    "does not speak TLS",
+                    refusal("EPONA-1016", "epona+tls://127.0.0.1:" + plain.port() + "?connectTimeoutMs=2000"));
         }
     }
 
