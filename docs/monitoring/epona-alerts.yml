@@ -104,3 +104,43 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has a transaction that has waited for its decision for {{ $value | humanizeDuration }}"
+  # If one job scrapes several clusters, give the targets of each a label `cluster`.
+  - name: epona-cluster
+    rules:
+      # A node that is cut off sees no quorum either, so this takes the best view.
+      - alert: EponaClusterNoQuorum
+        expr: max by (job, cluster) (epona_cluster_has_quorum) == 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "the cluster has no quorum, and serves no clients"
+      - alert: EponaClusterDiverged
+        expr: epona_cluster_diverged == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} keeps committed data that the quorum lacks: epona status names the directory"
+      - alert: EponaClusterRedundancyLost
+        expr: >-
+          max by (job, cluster, member) (
+            epona_cluster_member_healthy and on (job, cluster, instance) epona_cluster_role{role="leader"} == 1
+          ) == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "node {{ $labels.member }} does not count towards the quorum: epona status says why"
+      - alert: EponaClusterFrequentElections
+        expr: max by (job, cluster) (increase(epona_cluster_elections_total[15m])) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: "the cluster had more than 5 elections in 15 minutes"
+      - alert: EponaClusterDroppedDatagrams
+        expr: increase(epona_cluster_dropped_datagrams_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps dropping altered, replayed or foreign datagrams"

@@ -51,14 +51,22 @@ class MonitoringFilesTest {
                 .toList();
     }
 
-    /** Debian has it in the package {@code prometheus}. */
     @Test
     void shouldHaveAlertRulesThatPrometheusTakes() throws IOException, InterruptedException {
+        promtool("check", FILES.resolve("epona-alerts.yml"));
+    }
+
+    @Test
+    void shouldAlertOnClusterFaultsAndNotOnHealthyFollowers() throws IOException, InterruptedException {
+        promtool("test", Path.of("src/test/resources/cluster-alerts-test.yml"));
+    }
+
+    /** Debian has it in the package {@code prometheus}. */
+    private static void promtool(String command, Path file) throws IOException, InterruptedException {
         boolean isThere = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool")));
         assumeTrue(isThere, "no promtool on the PATH");
-        Process check = new ProcessBuilder("promtool", "check", "rules", "epona-alerts.yml")
-                .directory(FILES.toFile())
+        Process check = new ProcessBuilder("promtool", command, "rules", file.toString())
                 .redirectErrorStream(true)
                 .start();
         String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
