@@ -6,6 +6,7 @@ import io.epona.testing.driver.Message;
 import io.epona.testing.driver.Selector;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -50,6 +51,18 @@ public final class History {
                 destination.retainedSinceMs = topology.nowMs;
             }
         }
+    }
+
+    /**
+     * Whether new properties would apply limits or a last-value key to a message whose arrival time the manual leaves open: one
+     * that was delayed, and already due when its subscription got it from history.
+     */
+    public boolean wouldRestrictOpenArrival(Address address, Map<String, String> changes) {
+        Policy policy = topology.policy(address).with(changes);
+        return (policy.hasLimit() || policy.hasLastValueKey())
+                && topology.sourcesOf(address).stream()
+                        .flatMap(source -> source.copies.stream())
+                        .anyMatch(copy -> copy.wasDueInHistory);
     }
 
     public List<Message> messages(Address address) {

@@ -16,8 +16,6 @@ final class Lifecycle {
 
     private final Set<Source> keyedDepartures = new HashSet<>();
     private final Set<Source> expiries = new HashSet<>();
-    /** Whether a last value of this step may count from its send or from its due time. */
-    private boolean isArrivalAmbiguous;
 
     Lifecycle(Topology topology) {
         this.topology = topology;
@@ -126,9 +124,7 @@ final class Lifecycle {
     boolean endStep() {
         topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));
         boolean isRace = keyedArrivals.stream().anyMatch(source -> keyedDepartures.contains(source) || hasLimit(source))
-                || expiries.stream().anyMatch(this::hasLimit)
-                || isArrivalAmbiguous;
-        isArrivalAmbiguous = false;
+                || expiries.stream().anyMatch(this::hasLimit);
         expiries.clear();
         keyedArrivals.clear();
         keyedDepartures.clear();
@@ -151,7 +147,6 @@ final class Lifecycle {
                 .filter(copy -> copy.state != Copy.State.DELAYED && isKeyed(copy))
                 .sorted(Copy.ARRIVAL_ORDER.reversed())
                 .toList();
-        isArrivalAmbiguous |= newestFirst.stream().anyMatch(copy -> copy.wasDueInHistory);
         for (Copy copy : newestFirst) {
             if (keys.add(List.of(
                     copy.message().destination(), copy.message().labels().key()))) {

@@ -2,7 +2,9 @@ package io.epona.testing.model;
 
 import io.epona.testing.driver.Address;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -20,6 +22,14 @@ record Policy(Address address, Map<String, String> own, Map<String, String> patt
             "maxRedeliveryDelayMs", "60000",
             "deadLetterQueue", "DLQ.*",
             "atLimit", "block");
+
+    /** A null value unsets a property. */
+    Policy with(Map<String, String> changes) {
+        Map<String, String> changed = new HashMap<>(own);
+        changed.putAll(changes);
+        changed.values().removeIf(Objects::isNull);
+        return new Policy(address, changed, pattern);
+    }
 
     String text(String key) {
         return own.getOrDefault(key, pattern.getOrDefault(key, DEFAULTS.getOrDefault(key, "")));

@@ -74,6 +74,9 @@ final class AdminSteps {
     }
 
     static void setProperties(Run run, Address destination, Map<String, String> changes) {
+        if (run.model.history().wouldRestrictOpenArrival(destination, changes)) {
+            return;
+        }
         run.note("set " + destination + " " + changes);
         Supplier<Result> call = () -> run.admin.setProperties(destination, changes);
         run.expect(true, run.model.hasVolatileState() ? call.get() : run.crashable(false, call));
