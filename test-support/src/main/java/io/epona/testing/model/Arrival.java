@@ -23,6 +23,8 @@ final class Arrival {
     boolean isCancelled;
     /** Whether the log must have it; else it may. */
     boolean isLogged;
+    /** The broker added it together with others, and it left before a browser could see their order. */
+    boolean isOrderUnknown;
 
     Arrival(Message message, String cause, boolean isReplayed, long dueMs) {
         this.message = message;

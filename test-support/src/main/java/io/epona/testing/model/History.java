@@ -30,6 +30,11 @@ public final class History {
         return since(address, fromMs).stream().allMatch(arrival -> arrival.isLogged);
     }
 
+    /** Whether the order of all arrivals since a time is known. */
+    public boolean isOrderKnown(Address address, long fromMs) {
+        return since(address, fromMs).stream().noneMatch(arrival -> arrival.isOrderUnknown);
+    }
+
     /** Whether the broker must still have the log since a time, so that it has no gap to report. */
     public boolean isRetained(Address address, long fromMs) {
         Destination destination = topology.find(address);

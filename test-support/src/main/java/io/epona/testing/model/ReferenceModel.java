@@ -281,7 +281,7 @@ public final class ReferenceModel {
 
     /**
      * Puts the messages that the broker has added to a queue in this step into the order that it has chosen. Those that a browser
-     * does not see any more were evicted or replaced, so they came first.
+     * does not see any more were evicted or replaced, so they came before those that took their place.
      */
     private void adoptOrder(Function<Address, List<Delivery>> browser) {
         Map<Source, List<Copy>> byQueue = new LinkedHashMap<>();
@@ -312,7 +312,10 @@ public final class ReferenceModel {
                 copy.order = orders.removeLast();
             });
         }
-        unseen.forEach(copy -> copy.order = orders.removeFirst());
+        for (Copy copy : unseen) {
+            copy.order = orders.removeFirst();
+            copy.arrival.isOrderUnknown = true;
+        }
         copies.forEach(copy -> copy.arrival.order = copy.order);
     }
 

@@ -25,6 +25,7 @@ final class HistorySteps {
         History history = run.model.history();
         return !source.isPattern()
                 && history.wasLogged(source, fromMs)
+                && history.isOrderKnown(source, fromMs)
                 && history.messages(source).size() < MAX_HISTORY
                 && (!source.isTopic() || history.hasRetention(source));
     }
