@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Takes segments out of the log, oldest first: keeps some to be written over and deletes the others. The directory is
  * synced after each, so that a crash leaves no gap between those that remain, and before anything in a kept one changes,
  * so that it never comes back as a segment. What the disk refuses is tried again later. Used by the pipeline's thread
- * alone.
+ * alone, except for {@link #pin}.
  */
 final class SegmentDrops {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDrops.class);
@@ -44,6 +45,10 @@ final class SegmentDrops {
     private boolean isShortOfRoom;
     private String spareName;
     private long warnedBase = -1;
+
+    // Guarded by this
+    private int pinCount;
+    private long dropCount;
 
     /** @param syncRequest has the log synced up to a position */
     SegmentDrops(Disk disk, JournalConfig config, SparePool pool, LongConsumer syncRequest, Scheduling scheduling) {
@@ -93,7 +98,23 @@ final class SegmentDrops {
         }
     }
 
-    private boolean tryDrop() {
+    /** See {@link SegmentJournal#pinSegments}. Any thread; blocks while a segment is being dropped. */
+    synchronized BooleanSupplier pin() {
+        pinCount++;
+        long before = dropCount;
+        return () -> unpin(before);
+    }
+
+    private synchronized boolean unpin(long dropCountBefore) {
+        pinCount--;
+        return dropCount == dropCountBefore;
+    }
+
+    private synchronized boolean tryDrop() {
+        if (pinCount > 0 && !isShortOfRoom) {
+            return false;
+        }
+        dropCount++;
         try {
             drop(waiting.peek());
             waiting.remove();

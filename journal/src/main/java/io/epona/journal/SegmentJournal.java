@@ -2,9 +2,7 @@ package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DirectoryDisk;
-import io.epona.journal.disk.DirectoryEntries;
 import io.epona.journal.disk.DirectoryLock;
-import io.epona.journal.disk.DirectoryLockedException;
 import io.epona.journal.disk.Disk;
 import io.epona.journal.segment.HotTail;
 import io.epona.journal.segment.RecordChecksum;
@@ -18,12 +16,11 @@ import io.epona.journal.timing.Scheduling;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -93,30 +90,8 @@ public final class SegmentJournal implements Journal {
      */
     public static SegmentJournal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
-        DirectoryLock lock = lock(config.directory());
+        DirectoryLock lock = JournalLocks.acquire(config.directory());
         return open(config, new DirectoryDisk(config.directory()), lock, onRecovered, listener, Scheduling.THREADED);
-    }
-
-    private static DirectoryLock lock(Path directory) throws JournalOpenException {
-        if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new JournalOpenException("journal is no directory: directory=" + directory);
-        }
-        try {
-            if (!holdsSegments(directory)) {
-                new DirectoryEntries().create(directory);
-            }
-            return DirectoryLock.acquire(directory);
-        } catch (DirectoryLockedException e) {
-            throw new JournalLockedException("journal is in use: " + e.getMessage(), e);
-        } catch (IOException e) {
-            throw new JournalOpenException("journal cannot be written: directory=" + directory + " cause=" + e, e);
-        }
-    }
-
-    /** Whether a journal was started there, whose directory was made durable before. */
-    private static boolean holdsSegments(Path directory) throws IOException {
-        return Files.exists(directory)
-                && new DirectoryDisk(directory).list().stream().anyMatch(SegmentHeader::isFileName);
     }
 
     /** Opens over any disk; closes the lock when the journal is closed or cannot be opened. */
@@ -138,16 +113,8 @@ public final class SegmentJournal implements Journal {
             throw new JournalOpenException("journal cannot be recovered: directory=" + disk + " cause=" + e, e);
         } finally {
             if (!isOpen) {
-                release(lock);
+                JournalLocks.release(lock);
             }
-        }
-    }
-
-    private static void release(Closeable lock) throws JournalOpenException {
-        try {
-            lock.close();
-        } catch (IOException e) {
-            throw new JournalOpenException("journal cannot be released", e);
         }
     }
 
@@ -265,6 +232,15 @@ public final class SegmentJournal implements Journal {
     public void requestSync() {
         long position = durablePosition();
         pipeline.execute(() -> pipeline.requestSync(position));
+    }
+
+    /**
+     * Keeps the files of dropped segments, unless the disk is full, so that they can be copied. Any thread.
+     *
+     * @return ends that, once, and tells whether all files stayed
+     */
+    public BooleanSupplier pinSegments() {
+        return pipeline.pinSegments();
     }
 
     /** How long a sync took when the journal was opened, in nanoseconds; 0 if that could not be measured. */

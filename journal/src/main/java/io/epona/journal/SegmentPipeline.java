@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -215,6 +216,12 @@ final class SegmentPipeline {
     void drop(List<SegmentDrops.Dropped> segments) {
         hasWaiting = true;
         tasks.add(() -> segments.forEach(drops::add));
+    }
+
+    /** See {@link SegmentJournal#pinSegments}. */
+    BooleanSupplier pinSegments() {
+        BooleanSupplier release = drops.pin();
+        return () -> release.getAsBoolean() && state == State.RUNNING;
     }
 
     /** Owner: a checkpoint begins, which is stopped if this thread ends first. */
