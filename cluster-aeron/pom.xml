@@ -27,6 +27,11 @@
         </dependency>
         <dependency>
             <groupId>io.epona</groupId>
+            <artifactId>epona-client</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
             <artifactId>epona-test-support</artifactId>
         </dependency>
     </dependencies>
@@ -37,8 +42,6 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- The nodes poll, and take both cores. -->
-                    <forkCount>1</forkCount>
                     <!-- As the root's, with what Aeron needs. -->
                     <argLine>${epona.test.jvm} --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED</argLine>
                 </configuration>

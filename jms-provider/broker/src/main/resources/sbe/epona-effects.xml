@@ -2,7 +2,7 @@
 <!-- What the journal holds: what became true. The template id is the record's type. A field is only ever added at the end
      of a block, with sinceVersion; an id is never used again. A new effect or field is written only when EffectsFormat
      allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="7" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="8" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -254,6 +254,14 @@
         <field name="term" id="1" type="int64" />
         <field name="sequence" id="2" type="int64" />
         <field name="logPosition" id="3" type="int64" />
+        <field name="clusterId" id="4" type="int64" sinceVersion="8" />
+        <field name="hash" id="5" type="int64" sinceVersion="8" />
+    </sbe:message>
+    <!-- The first record of a batch in the Raft log; never in a journal. -->
+    <sbe:message name="BatchLinked" id="52" sinceVersion="8">
+        <field name="clusterId" id="1" type="int64" />
+        <field name="previousHash" id="2" type="int64" />
+        <field name="checksum" id="3" type="int32" />
     </sbe:message>
     <!-- Effects of this version may follow. A release that does not know this effect refuses the journal. -->
     <sbe:message name="FormatActivated" id="51" sinceVersion="7">

@@ -1,226 +1,212 @@
 package io.epona.cluster;
 
-import io.aeron.cluster.NodeStateFile;
 import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.OfflineReplica;
+import io.epona.broker.replica.PinnedJournal;
 import io.epona.cluster.NodeState.Phase;
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.files.PinnedFiles;
+import io.epona.cluster.log.LogExtent;
+import io.epona.journal.JournalOpenException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.agrona.concurrent.SystemEpochClock;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a node into its cluster. One with a past goes on from there. One without, because it is new or has lost its disk, may
- * not simply begin:
- *
- * <ol>
- *   <li>A message was confirmed, since nodes 0 and 1 had it. Node 2 was behind.
- *   <li>Node 1 loses its disk and begins with nothing, and node 0 fails.
- *   <li>Nodes 1 and 2 are a majority. They elect one of them, and the message is gone.
- * </ol>
- *
- * So it gets its files from a node that follows, and only while a majority that it is no part of has a leader. That leader has
- * all that was ever confirmed, and the files are taken once they have what it had. If no node has a past, the cluster is new:
- * all begin together.
+ * Decides when a node may start Aeron. One with sound files of its own may at once, and one whose files are lost or unfit after a
+ * {@link Resync}. If no node has taken part before, the cluster is new, and all start together. For one thread, except for the
+ * methods that say otherwise.
  */
 final class Admission {
     private static final Logger LOGGER = LoggerFactory.getLogger(Admission.class);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long WORK_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long NEW_CLUSTER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(3);
 
+    private final NodeContext context;
     private final ClusterSettings settings;
-    private final NodeDrafts files;
+    private final NodeDirectory directory;
+    private final Peers peers;
+    private final Resync resync;
+    private final BooleanSupplier isClosed;
     private final long startNs = System.nanoTime();
     private final Notice waiting = new Notice();
-    private final Notice attempt = new Notice();
-    private final Notice obstacle = new Notice();
-    private volatile Phase phase = Phase.NEW;
+    private volatile Phase phase;
     private volatile long journalId;
-    private volatile boolean isClosed;
-    private List<NodeState> others = List.of();
+    private volatile boolean isResyncing;
+    private volatile boolean isOrigin;
 
-    Admission(ClusterSettings settings, NodeDrafts files) {
-        this.settings = settings;
-        this.files = files;
+    Admission(NodeContext context, BooleanSupplier isClosed) {
+        this.context = context;
+        this.isClosed = isClosed;
+        settings = context.settings();
+        directory = context.directory();
+        peers = context.peers();
+        resync = new Resync(context, isClosed);
+        phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
     }
 
-    /** What others are told meanwhile. */
-    NodeState state() {
-        return new NodeState(settings.node(), settings.describe(), phase, journalId, -1, 0, 0);
+    /**
+     * What others are told while Aeron is not running. Any thread.
+     *
+     * @param hasPast whether the node has applied entries since it was admitted
+     */
+    NodeState state(boolean hasPast) {
+        return new NodeState(
+                settings.node(), settings.describe(), hasPast ? Phase.FOLLOWS : phase, journalId, -1, 0, 0);
     }
 
-    /** Blocks until the node may begin. */
-    void run() throws IOException {
-        files.recover();
-        if (files.hasPast()) {
-            phase = Phase.FOLLOWS;
-            files.claim(settings.node());
-            others = askAll();
-            try {
-                check();
-            } catch (IOException e) {
-                // Another one may be wrong, and this one be needed.
-                LOGGER.error("{}", e.getMessage());
-            }
-            return;
+    /** Any thread. */
+    boolean isResyncing() {
+        return isResyncing;
+    }
+
+    /** The Raft log of a node that waits for a resync; null if it has none that it can trust. Any thread. */
+    LogExtent log() {
+        return resync.ownLog();
+    }
+
+    /** The journal from which a new cluster starts, for the other nodes. Any thread. */
+    PinnedFiles pinOrigin() throws IOException {
+        if (!isOrigin) {
+            throw new IOException("node has no files to give");
         }
-        journalId = files.journalId();
-        while (!isClosed) {
-            others = askAll();
-            check();
-            if (mayBegin()) {
-                files.claim(settings.node());
+        return PinnedFiles.of(new PinnedJournal(HeldFile.ofJournal(directory.journal(), Long.MAX_VALUE), () -> true));
+    }
+
+    /** Blocks until the node may start. */
+    void run() throws IOException {
+        boolean isMember = directory.isMember();
+        journalId = isMember ? HeldFile.NO_JOURNAL : HeldFile.journalId(directory.journal());
+        while (!isClosed.getAsBoolean()) {
+            List<NodeReport> others = peers.poll(NodeReport.Query.NONE);
+            boolean isNewCluster = !isMember
+                    && others.stream().noneMatch(other -> other.state().phase().hasPast());
+            checkMembers(others, isMember);
+            if (isNewCluster ? mayFound(others) : mayRejoin(others, isMember)) {
+                phase = isNewCluster ? Phase.READY : Phase.FOLLOWS;
+                isResyncing = false;
                 return;
             }
-            // Those at work have other things to do than to answer.
-            boolean isNew = others.stream().noneMatch(other -> other.phase().hasPast());
-            LockSupport.parkNanos(isNew ? PAUSE_NS : WORK_PAUSE_NS);
+            LockSupport.parkNanos(isNewCluster ? NEW_CLUSTER_PAUSE_NS : PAUSE_NS);
         }
         throw new IOException("node was stopped while it waited for the others");
     }
 
-    /** What the others have said of themselves last, as far as they have answered. */
-    List<NodeState> others() {
-        return others;
-    }
-
-    void close() {
-        isClosed = true;
-    }
-
-    /** How the others are, as far as they answer. Blocks for a second for each that does not. */
-    List<NodeState> askAll() {
-        List<NodeState> answers = new ArrayList<>();
-        for (ClusterMember member : settings.members()) {
-            if (member != settings.own()) {
-                NodeCall.state(member).ifPresent(answers::add);
-            }
+    /** A member only logs a contradiction: the other node may be the one that is wrong, and this one be needed. */
+    private void checkMembers(List<NodeReport> others, boolean isMember) throws IOException {
+        Optional<String> problem = others.stream()
+                .filter(other -> !other.state().members().equals(settings.describe()))
+                .findFirst()
+                .map(other -> "nodes differ in cluster.members, which must be the same on all: other=" + other.node()
+                        + " there=" + other.state().members() + " here=" + settings.describe());
+        List<Integer> numbers = others.stream().map(NodeReport::node).toList();
+        if (problem.isEmpty()
+                && (numbers.contains(settings.node()) || Set.copyOf(numbers).size() < numbers.size())) {
+            problem = Optional.of("two nodes have one number, each needs a cluster.node of its own: cluster.node="
+                    + settings.node() + " others=" + numbers);
         }
-        return answers;
+        if (problem.isPresent() && !isMember) {
+            throw new IOException(problem.get());
+        }
+        problem.filter(waiting::isDue).ifPresent(LOGGER::error);
     }
 
-    /** Throws if another node contradicts what this one was told. */
-    private void check() throws IOException {
-        for (NodeState other : others) {
-            if (!other.members().equals(settings.describe())) {
-                throw new IOException("nodes differ in cluster.members, which must be the same on all: other="
-                        + other.node() + " there=" + other.members() + " here=" + settings.describe());
-            }
+    /**
+     * The participating members that belong to another cluster. This node must not vote with them.
+     *
+     * @throws IOException if a quorum does, so that this node's directory is the wrong one
+     */
+    static List<NodeReport> strangers(NodeContext context, List<NodeReport> others) throws IOException {
+        long own = context.directory().clusterId();
+        List<NodeReport> strangers = others.stream()
+                .filter(other -> own != 0 && other.clusterId() != 0 && other.clusterId() != own)
+                .toList();
+        if (strangers.size() >= context.settings().quorum()) {
+            throw new IOException(
+                    "this directory belongs to another cluster; start the node with an empty one: directory="
+                            + context.settings().directory().getParent() + " clusterId=" + Long.toHexString(own)
+                            + " others="
+                            + Long.toHexString(strangers.get(0).clusterId()));
         }
-        long numbers = Stream.concat(others.stream().map(NodeState::node), Stream.of(settings.node()))
-                .distinct()
-                .count();
-        if (numbers <= others.size()) {
-            throw new IOException("two nodes have one number, each needs a cluster.node of its own: cluster.node="
-                    + settings.node() + " others="
-                    + others.stream().map(NodeState::node).toList());
-        }
+        return strangers.stream().filter(NodeReport::isParticipating).toList();
     }
 
-    private boolean mayBegin() throws IOException {
-        boolean isNew = others.stream().noneMatch(other -> other.phase().hasPast());
-        if (!isNew) {
-            if (journalId != HeldFile.NO_JOURNAL && !files.isMember()) {
-                throw new IOException("this directory has the messages of a broker that is no part of the cluster;"
-                        + " start the node with an empty one: cluster.node=" + settings.node());
-            }
-            return joinServing();
-        } else if (others.size() < settings.members().size() - 1) {
-            report("node waits, since it has no data: it may begin with all others, or while a majority of them"
-                    + " serves");
+    private boolean mayRejoin(List<NodeReport> others, boolean isMember) throws IOException {
+        if (!isMember && journalId != HeldFile.NO_JOURNAL) {
+            throw new IOException("this directory has the messages of a broker that is no part of the cluster;"
+                    + " start the node with an empty one: cluster.node=" + settings.node());
+        }
+        List<NodeReport> strangers = strangers(context, others);
+        if (!strangers.isEmpty()) {
+            report("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
+            return false;
+        } else if (isMember && directory.resyncReason().isEmpty()) {
+            return true;
+        }
+        isResyncing = true;
+        if (resync.attempt(others)) {
+            return true;
+        } else if (Peers.leader(others).isEmpty()) {
+            report(
+                    "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
+                            + " before it may join",
+                    others);
+        }
+        return false;
+    }
+
+    private boolean mayFound(List<NodeReport> others) throws IOException {
+        if (others.size() < settings.members().size() - 1) {
+            report(
+                    "node waits, since it has no data: it may begin with all others, or while a majority of them serves",
+                    others);
             return false;
         }
-        Optional<NodeState> origin = others.stream()
-                .filter(other -> other.journalId() != HeldFile.NO_JOURNAL)
+        Optional<NodeReport> origin = others.stream()
+                .filter(other -> other.state().journalId() != HeldFile.NO_JOURNAL)
                 .findFirst();
         if (origin.isPresent() && journalId == HeldFile.NO_JOURNAL) {
-            takeJournal(origin.get());
-        } else if (origin.isPresent() && origin.get().journalId() != journalId) {
+            if (origin.get().state().phase() != Phase.READY || !resync.copyOrigin(origin.get())) {
+                return false;
+            }
+            journalId = HeldFile.journalId(directory.journal());
+        } else if (origin.isPresent() && origin.get().state().journalId() != journalId) {
             throw new IOException(
                     "nodes have the messages of different brokers, at most one may have some: cluster.node="
                             + settings.node() + " other=" + origin.get().node());
+        } else if (phase == Phase.NEW && journalId != HeldFile.NO_JOURNAL) {
+            restartHistory();
         }
-        boolean areReady = phase == Phase.READY && others.stream().allMatch(other -> other.phase() == Phase.READY);
+        isOrigin = journalId != HeldFile.NO_JOURNAL;
+        boolean areReady = phase == Phase.READY
+                && others.stream().allMatch(other -> other.state().phase() == Phase.READY);
         phase = Phase.READY;
+        if (areReady) {
+            isOrigin = false;
+            directory.claim();
+        }
         return areReady;
     }
 
-    private void report(String what) {
-        String missing = settings.members().stream()
-                .filter(member -> member != settings.own()
-                        && others.stream().noneMatch(other -> settings.members().get(other.node()) == member))
-                .map(ClusterMember::text)
-                .collect(Collectors.joining(","));
-        if (System.nanoTime() - startNs >= PATIENCE_NS && waiting.isDue(what + missing)) {
-            LOGGER.warn("{}: answering={} missing={}", what, others.size(), missing);
-        }
-    }
-
     /** The messages of a single broker become those of a cluster. */
-    private void takeJournal(NodeState origin) throws IOException {
-        LOGGER.info("node copies the messages of another, with which the cluster begins: from={}", origin.node());
-        files.clear();
-        NodeCall.fetch(settings.members().get(origin.node()), files);
-        files.acceptJournal();
-        journalId = files.journalId();
-    }
-
-    private boolean joinServing() throws IOException {
-        Optional<NodeState> leader =
-                others.stream().filter(other -> other.phase() == Phase.LEADS).findFirst();
-        Optional<NodeState> source =
-                others.stream().filter(other -> other.phase() == Phase.FOLLOWS).findFirst();
-        if (leader.isEmpty() || source.isEmpty()) {
-            report("node waits, since it has no data and others have: a majority of them must serve before it may"
-                    + " join");
-            return false;
-        }
-        try {
-            return join(leader.get(), source.get());
-        } catch (IOException e) {
-            if (obstacle.isDue(e.getMessage())) {
-                LOGGER.info(
-                        "files of another node are not to be had yet: from={} cause={}",
-                        source.get().node(),
-                        e.getMessage());
-            }
-            return false;
+    private void restartHistory() throws IOException {
+        try (OfflineReplica replica = new OfflineReplica(directory.journal())) {
+            replica.restartHistory();
+        } catch (JournalOpenException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
-    private boolean join(NodeState leader, NodeState source) throws IOException {
-        long beganNs = System.nanoTime();
-        if (attempt.isDue(source.node() + " " + leader.node())) {
-            LOGGER.info("node has no data, it gets those of another: from={} leader={}", source.node(), leader.node());
+    private void report(String what, List<NodeReport> others) {
+        if (System.nanoTime() - startNs >= QUIET_NS && waiting.isDue(what + peers.missing())) {
+            LOGGER.warn("{}: answering={} missing={}", what, others.size(), peers.missing());
         }
-        files.clear();
-        long end = NodeCall.fetch(settings.members().get(source.node()), files);
-        if (end < leader.agreed()) {
-            throw new IOException("it is behind the leader: end=" + end + " agreed=" + leader.agreed());
-        }
-        // Whoever is cut off from all others still believes for so long that it leads.
-        long doubtNs = TimeUnit.MILLISECONDS.toNanos(2L * settings.heartbeatTimeoutMs());
-        while (System.nanoTime() - beganNs < doubtNs && !isClosed) {
-            LockSupport.parkNanos(PAUSE_NS);
-        }
-        Optional<NodeState> later = NodeCall.state(settings.members().get(leader.node()));
-        if (later.isEmpty() || later.get().phase() != Phase.LEADS || later.get().term() != leader.term()) {
-            throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
-        }
-        try (NodeStateFile vote = new NodeStateFile(files.agreement().toFile(), false, 1)) {
-            // The node may have voted in this term or tried for the next, and does not know it any more.
-            vote.proposeMaxCandidateTermId(leader.term() + 1, end, SystemEpochClock.INSTANCE.time());
-        }
-        files.accept();
-        long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
-        LOGGER.info("node has the files of another: from={} logPosition={} tookMs={}", source.node(), end, tookMs);
-        return true;
     }
 }

@@ -9,6 +9,8 @@ import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.epona.broker.replica.BatchOrder;
+import io.epona.broker.replica.Place;
+import io.epona.cluster.log.ProposalFrame;
 import java.io.ByteArrayOutputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,15 +27,22 @@ final class AgreedLog implements ClusteredService {
     private static final int FRAGMENTS = 10;
 
     private final Events events;
+    private final Consumer<Place> onCommitted;
     private final Consumer<Throwable> onFault;
     private final BatchOrder order = new BatchOrder();
     private final ProposalFrame frame = new ProposalFrame();
     private Cluster cluster;
     private boolean isFaulty;
 
-    AgreedLog(Events events, Consumer<Throwable> onFault) {
+    AgreedLog(Events events, Consumer<Place> onCommitted, Consumer<Throwable> onFault) {
+        this.onCommitted = onCommitted;
         this.events = events;
         this.onFault = onFault;
+    }
+
+    /** Without room the service must skip its turn: if it waited, the node would send no heartbeats. */
+    boolean hasRoom() {
+        return !events.isFull();
     }
 
     private void guard(Runnable step) {
@@ -88,7 +97,8 @@ final class AgreedLog implements ClusteredService {
                     frame.contentLength())) {
                 byte[] batch = new byte[order.batchLength()];
                 order.batch().getBytes(0, batch);
-                add(new Events.Batch(frame.place(), batch, header.position()));
+                onCommitted.accept(frame.place());
+                events.add(new Events.Batch(frame.place(), batch, header.position()));
             }
         });
     }
@@ -105,16 +115,8 @@ final class AgreedLog implements ClusteredService {
             int appVersion) {
         guard(() -> {
             order.onTerm(term);
-            // Terms of the past are told again when a node starts; then its role is another.
-            add(new Events.Term(term, leader == cluster.memberId() && cluster.role() == Cluster.Role.LEADER));
+            events.add(new Events.Term(term));
         });
-    }
-
-    private void add(Events.Event event) {
-        while (events.isFull()) {
-            cluster.idleStrategy().idle();
-        }
-        events.add(event);
     }
 
     @Override
@@ -132,7 +134,7 @@ final class AgreedLog implements ClusteredService {
                 cluster.idleStrategy().idle();
             }
         }
-        add(new Events.Snapshot(cluster.logPosition()));
+        events.add(new Events.Snapshot(cluster.logPosition()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import java.util.stream.IntStream;
+
 /**
  * Where a node listens for the others.
  *
@@ -26,10 +28,15 @@ public record ClusterMember(String host, int port) {
         return host + ":" + port;
     }
 
-    /** How Aeron names the node. Proposals come from the node itself alone, so that port is on loopback. */
+    /** How Aeron names the node. The first endpoint is unused, but nodes of all releases compare this text. */
     String describe(int number) {
         return number + ",localhost:" + port + "," + endpoint(CONSENSUS) + "," + endpoint(LOG) + ","
                 + endpoint(CATCH_UP) + "," + archive();
+    }
+
+    /** Whether a {@code HOST:PORT} is one of this member's. */
+    boolean hasEndpoint(String endpoint) {
+        return IntStream.range(0, PORTS).mapToObj(this::endpoint).anyMatch(endpoint::equals);
     }
 
     String archive() {

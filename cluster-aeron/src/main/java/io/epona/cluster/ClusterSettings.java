@@ -20,13 +20,32 @@ import java.util.stream.IntStream;
  * @param heartbeatTimeoutMs after such a silence of the leader the others elect another one
  */
 public record ClusterSettings(
-        int node, List<ClusterMember> members, Path directory, long logLength, int heartbeatTimeoutMs) {
+        int node,
+        List<ClusterMember> members,
+        Path directory,
+        long logLength,
+        int heartbeatTimeoutMs,
+        NetworkSettings network) {
     /** The shortest log, in bytes: files of the log are dropped as a whole. */
     public static final long MIN_LOG_LENGTH = 64L << 20;
 
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 7;
     private static final int LAST_PORT = 65_535;
+
+    private static final int NETWORK_MTU = 1_408;
+    private static final int LOOPBACK_MTU = 8_192;
+    private static final int MAX_LOG_FILE_LENGTH = 64 << 20;
+    private static final int LOG_FILES = 8;
+
+    /** So many files of the Raft log have to find room, or Aeron might fail in the middle of one. */
+    private static final int RESERVE_FILES = 4;
+
+    /** With {@link NetworkSettings#DEFAULT}. */
+    public ClusterSettings(
+            int node, List<ClusterMember> members, Path directory, long logLength, int heartbeatTimeoutMs) {
+        this(node, members, directory, logLength, heartbeatTimeoutMs, NetworkSettings.DEFAULT);
+    }
 
     /** Validates the whole. */
     public ClusterSettings {
@@ -90,6 +109,25 @@ public record ClusterSettings(
 
     ClusterMember own() {
         return members.get(node);
+    }
+
+    int quorum() {
+        return members.size() / 2 + 1;
+    }
+
+    int mtu() {
+        return network.mtu() != 0 ? network.mtu() : isOnOneMachine() ? LOOPBACK_MTU : NETWORK_MTU;
+    }
+
+    /** A power of two, and no shorter than a term buffer. */
+    int logFileLength() {
+        return (int) Math.max(
+                AeronAgents.LOG_TERM_LENGTH, Math.min(MAX_LOG_FILE_LENGTH, Long.highestOneBit(logLength) / LOG_FILES));
+    }
+
+    /** With less free space a node's disk counts as full. */
+    long diskReserve() {
+        return (long) RESERVE_FILES * logFileLength();
     }
 
     /** Whether the nodes reach each other without a network. */

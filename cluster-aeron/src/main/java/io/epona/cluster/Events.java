@@ -27,7 +27,7 @@ final class Events {
     }
 
     /** A term begins. */
-    record Term(long number, boolean isLeader) implements Event {}
+    record Term(long number) implements Event {}
 
     /** A batch is agreed. */
     record Batch(Place place, byte[] bytes, long logPosition) implements Event {

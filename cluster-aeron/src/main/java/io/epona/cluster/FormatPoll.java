@@ -2,8 +2,9 @@ package io.epona.cluster;
 
 import io.epona.broker.store.EffectsFormat;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,19 +22,19 @@ final class FormatPoll {
         this.settings = settings;
     }
 
-    /** Asks the other members, and blocks for up to 1.5 s for each that does not respond. */
-    int commonVersion() {
+    /** @param reports of the other members that have just responded */
+    int commonVersion(List<NodeReport> reports) {
         int common = EffectsFormat.SUPPORTED;
         List<String> older = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        for (ClusterMember member : settings.members()) {
-            if (member == settings.own()) {
-                continue;
-            }
-            Optional<NodeFormat> format = NodeCall.format(member);
-            int supported = format.map(NodeFormat::supported).orElse(EffectsFormat.BASELINE);
+        Map<Integer, Integer> versions = new HashMap<>();
+        reports.forEach(report -> versions.put(report.node(), report.format().supported()));
+        versions.put(settings.node(), EffectsFormat.SUPPORTED);
+        for (int node = 0; node < settings.members().size(); node++) {
+            int supported = versions.getOrDefault(node, EffectsFormat.BASELINE);
             if (supported < EffectsFormat.SUPPORTED) {
-                (format.isPresent() ? older : missing).add(member.text());
+                (versions.containsKey(node) ? older : missing)
+                        .add(settings.members().get(node).text());
             }
             common = Math.min(common, supported);
         }

@@ -1,128 +1,151 @@
 package io.epona.cluster;
 
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.net.DatagramProtection;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks another node's {@link NodePort}. */
+/** A connection to another node's {@link NodePort}. For one thread. */
 final class NodeCall implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeCall.class);
-    private static final int CONNECT_TIMEOUT_MS = 500;
-    /** One whose process stands still takes the call and does not answer: whoever asks may be needed for a majority. */
-    private static final int STATE_TIMEOUT_MS = 1_000;
+
+    /** A paused process accepts the connection and does not respond. */
+    private static final int RESPONSE_TIMEOUT_MS = 1_000;
 
     private static final int FILES_TIMEOUT_MS = 10_000;
     private static final int MAX_FILES = 1_000_000;
-    private static final int BUFFER_LENGTH = 256 * 1024;
+    private static final int CHUNK = 256 * 1024;
     private static final Pattern NAME = Pattern.compile("(journal|agreement|archive)/[A-Za-z0-9-][A-Za-z0-9.-]*");
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
+    private final DataOutputStream out;
 
-    private NodeCall(ClusterMember member, int request) throws IOException {
-        boolean isOpen = false;
-        try {
-            socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
-            socket.setSoTimeout(request == NodePort.ASK_FILES ? FILES_TIMEOUT_MS : STATE_TIMEOUT_MS);
-            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            out.writeInt(NodePort.MAGIC);
-            out.writeByte(NodePort.VERSION);
-            out.writeByte(request);
-            in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_LENGTH));
-            isOpen = true;
-        } finally {
-            if (!isOpen) {
-                socket.close();
-            }
-        }
+    /** Told the length of each piece that was copied; may throw to stop the copy. */
+    @FunctionalInterface
+    interface CopyProgress {
+        void onCopied(int length) throws IOException;
     }
 
-    /** How a node is; empty if it does not answer. */
-    static Optional<NodeState> state(ClusterMember member) {
-        try (NodeCall call = new NodeCall(member, NodePort.ASK_STATE)) {
-            return Optional.of(NodeState.read(call.in));
-        } catch (IOException e) {
-            LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
-            return Optional.empty();
-        }
+    /** Takes a connected socket over. */
+    NodeCall(Socket socket) throws IOException {
+        this.socket = socket;
+        socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     }
 
-    /** How its machine is; null if it does not answer. */
-    static NodeHealth health(ClusterMember member) {
-        try (NodeCall call = new NodeCall(member, NodePort.ASK_HEALTH)) {
-            return NodeHealth.read(call.in);
-        } catch (IOException e) {
-            LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
-            return null;
-        }
-    }
-
-    /** The effects versions that a node advertises; empty if it does not respond. */
+    /** The effects versions that a node advertises to anybody; empty if it does not respond. */
     static Optional<NodeFormat> format(ClusterMember member) {
-        try (NodeCall call = new NodeCall(member, NodePort.ASK_FORMAT)) {
-            return Optional.of(NodeFormat.read(call.in));
+        try (NodeCall call = new NodeCall(NodeNetwork.connect(InetAddress.getByName(member.host()), member.port()))) {
+            return Optional.of(NodeFormat.read(call.ask(NodePort.ASK_FORMAT)));
         } catch (IOException e) {
             LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
             return Optional.empty();
         }
     }
 
-    /**
-     * Fetches the files of a node.
-     *
-     * @param drafts where they go
-     * @return how far they reach in the common log
-     */
-    static long fetch(ClusterMember member, NodeDrafts drafts) throws IOException {
-        try (NodeCall call = new NodeCall(member, NodePort.ASK_FILES)) {
-            int count = call.in.readInt();
-            long logEnd = call.in.readLong();
+    boolean isEncrypted() {
+        return socket instanceof SSLSocket;
+    }
+
+    private void begin(int request) throws IOException {
+        out.writeInt(NodePort.MAGIC);
+        out.writeByte(NodePort.VERSION);
+        out.writeByte(request);
+    }
+
+    /** Sends a request without arguments, and returns the stream of the response. */
+    DataInputStream ask(int request) throws IOException {
+        begin(request);
+        out.flush();
+        return in;
+    }
+
+    /** Empty from an earlier release, which has closed the connection. */
+    Optional<NodeReport> report(NodeReport.Query query, Optional<DatagramProtection> protection) throws IOException {
+        begin(NodePort.ASK_REPORT);
+        out.writeLong(query.term());
+        out.writeBoolean(query.wantsDiskUsage());
+        if (isEncrypted()) {
+            protection.orElseThrow().writeKey(out);
+        }
+        out.flush();
+        try {
+            if (in.readInt() != NodeReport.MARK) {
+                return Optional.empty();
+            }
+        } catch (SocketException e) {
+            // An earlier release does not read the query, so its close resets the connection.
+            return Optional.empty();
+        }
+        NodeReport report = NodeReport.read(in);
+        if (isEncrypted()) {
+            protection.orElseThrow().readKey(in);
+        }
+        return Optional.of(report);
+    }
+
+    /** Copies the node's files into the draft, and returns how far they reach in the Raft log. */
+    long fetch(NodeDirectory directory, CopyProgress progress) throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        try {
+            int count = ask(NodePort.ASK_FILES).readInt();
+            long logEnd = in.readLong();
             if (count < 0 || count > MAX_FILES) {
-                throw new IOException("node gives an impossible number of files: member=" + member + " count=" + count);
+                throw new IOException("node gives an impossible number of files: count=" + count);
             }
             for (int i = 0; i < count; i++) {
-                call.fetchFile(drafts);
+                fetchFile(directory, progress);
             }
-            if (!call.in.readBoolean()) {
-                throw new IOException("node has changed its files meanwhile: member=" + member);
+            if (!in.readBoolean()) {
+                throw new IOException("its files have changed during the copy");
             }
             return logEnd;
         } catch (EOFException e) {
-            throw new IOException("node has ended its answer: member=" + member, e);
+            throw new IOException("it has closed the connection", e);
         }
     }
 
-    private void fetchFile(NodeDrafts drafts) throws IOException {
+    private void fetchFile(NodeDirectory directory, CopyProgress progress) throws IOException {
         String name = in.readUTF();
         if (!NAME.matcher(name).matches()) {
             throw new IOException("node gives a file with an impossible name: name=" + name);
         }
         long length = in.readLong();
-        Path file = drafts.path(name);
-        try (DataOutputStream out =
-                new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file), BUFFER_LENGTH))) {
-            byte[] chunk = new byte[BUFFER_LENGTH];
-            for (long left = length; left > 0; left -= Math.min(left, chunk.length)) {
-                int part = (int) Math.min(left, chunk.length);
+        try (OutputStream file = Files.newOutputStream(directory.draftPath(name))) {
+            byte[] chunk = new byte[CHUNK];
+            for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
+                int part = (int) Math.min(left, CHUNK);
                 in.readFully(chunk, 0, part);
-                out.write(chunk, 0, part);
+                file.write(chunk, 0, part);
+                progress.onCopied(part);
             }
         }
     }
 
     @Override
-    public void close() throws IOException {
-        socket.close();
+    public void close() {
+        try {
+            // Closing a TLS socket would otherwise wait for a peer that does not respond.
+            socket.setSoTimeout(1);
+            socket.close();
+        } catch (IOException e) {
+            LOGGER.debug("connection cannot be closed: cause={}", e.getMessage());
+        }
     }
 }

@@ -10,9 +10,9 @@ import java.io.IOException;
  * @param node its number
  * @param members as it was told of them
  * @param journalId of its journal, 0 if there is none
- * @param term that it leads, of no meaning otherwise
- * @param agreed so much of the common log a majority has at least, if it leads
- * @param logStart where the common log begins that it keeps, if it leads
+ * @param term its leadership term; an earlier release tells it only as the leader
+ * @param agreed its commit position
+ * @param logStart where its Raft log begins; an earlier release tells it only as the leader
  */
 record NodeState(int node, String members, Phase phase, long journalId, long term, long agreed, long logStart) {
     /** How far a node has come. */
@@ -40,8 +40,8 @@ record NodeState(int node, String members, Phase phase, long journalId, long ter
         out.writeLong(logStart);
     }
 
-    static NodeState read(DataInput in) throws IOException {
-        int node = in.readInt();
+    /** @param node the first field, which has been read */
+    static NodeState read(int node, DataInput in) throws IOException {
         String members = in.readUTF();
         int phase = in.readUnsignedByte();
         if (phase >= Phase.values().length) {

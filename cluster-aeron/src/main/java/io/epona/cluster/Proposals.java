@@ -5,10 +5,12 @@ import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.exceptions.AeronException;
 import io.epona.broker.replica.Place;
+import io.epona.cluster.log.ProposalFrame;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What this node proposes while it leads. Aeron says of nothing that it was taken; it drops silently what comes for a session
  * that is over. So a batch is kept until it is agreed, and all that are kept are offered again on each new session.
+ * Confined to the Raft thread, except for {@link #add}.
  */
 final class Proposals {
     private static final Logger LOGGER = LoggerFactory.getLogger(Proposals.class);
@@ -29,9 +32,11 @@ final class Proposals {
     private final ArrayDeque<Proposal> offered = new ArrayDeque<>();
     private final ArrayDeque<Proposal> waiting = new ArrayDeque<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[ProposalFrame.HEADER_LENGTH + MAX_CONTENT]);
+    private final IdleStrategy idle;
     private AeronCluster.AsyncConnect connecting;
     private AeronCluster session;
     private long lastOfferNs;
+    private long term = AeronNode.NOT_LEADER;
 
     private static final class Proposal {
         private final Place place;
@@ -45,14 +50,13 @@ final class Proposals {
         }
     }
 
+    Proposals(IdleStrategy idle) {
+        this.idle = idle;
+    }
+
     /** Any thread. */
     void add(Place place, byte[] batch) {
         incoming.add(new Proposal(place, batch));
-    }
-
-    /** Whether something was added that was not looked at. Any thread. */
-    boolean hasNew() {
-        return !incoming.isEmpty();
     }
 
     /** A batch is agreed, and with it all before. */
@@ -72,12 +76,25 @@ final class Proposals {
     /**
      * Offers what there is, as far as Aeron takes it.
      *
+     * @param leaderTerm the term that this node leads; nobody waits for the proposals of any other
      * @return whether something is left that should be tried again soon
      */
-    boolean offer(Aeron aeron) {
-        for (Proposal next = incoming.poll(); next != null; next = incoming.poll()) {
-            waiting.addLast(next);
+    boolean offer(Aeron aeron, long leaderTerm) {
+        if (leaderTerm != term) {
+            term = leaderTerm;
+            disconnect();
+            waiting.clear();
+            offered.clear();
         }
+        for (Proposal next = incoming.poll(); next != null; next = incoming.poll()) {
+            if (next.place.term() == term) {
+                waiting.addLast(next);
+            }
+        }
+        return term != AeronNode.NOT_LEADER && offerWaiting(aeron);
+    }
+
+    private boolean offerWaiting(Aeron aeron) {
         try {
             if (session == null && !connect(aeron)) {
                 return true;
@@ -111,7 +128,8 @@ final class Proposals {
             connecting = AeronCluster.asyncConnect(new AeronCluster.Context()
                     .aeron(aeron)
                     .ownsAeronClient(false)
-                    .ingressChannel(AeronNode.INGRESS_CHANNEL)
+                    .ingressChannel(AeronAgents.INGRESS_CHANNEL)
+                    .idleStrategy(idle)
                     .egressChannel("aeron:ipc?term-length=64k")
                     .egressListener((clusterSession, timestamp, buffer, offset, length, header) -> {}));
         }
@@ -153,7 +171,7 @@ final class Proposals {
         });
     }
 
-    private void disconnect() {
+    void disconnect() {
         if (connecting != null) {
             connecting.close();
             connecting = null;
@@ -162,13 +180,5 @@ final class Proposals {
             session.close();
             session = null;
         }
-    }
-
-    /** This node does not lead: nobody waits for its proposals any more. */
-    void drop() {
-        disconnect();
-        incoming.clear();
-        waiting.clear();
-        offered.clear();
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.cluster.NodeState.Phase;
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.files.PinnedFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -14,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node does before it takes part, among others of which a test says how they are. */
 class AdmissionTest {
-    private final List<NodePort> ports = new ArrayList<>();
+    private final List<AutoCloseable> opened = new ArrayList<>();
     private List<ClusterMember> members;
 
     @TempDir
@@ -34,7 +38,7 @@ class AdmissionTest {
 
     @AfterEach
     void closePorts() {
-        ports.forEach(NodePort::close);
+        CloseHelper.closeAll(opened);
     }
 
     private ClusterSettings settings(int node) {
@@ -42,33 +46,34 @@ class AdmissionTest {
                 node, members, directory.resolve("node" + node + "/cluster"), ClusterSettings.MIN_LOG_LENGTH, 1_000);
     }
 
-    private Admission admission(int node) {
+    private Admission admission(int node) throws IOException {
         ClusterSettings settings = settings(node);
-        return new Admission(
-                settings, new NodeDrafts(settings.directory(), directory.resolve("node" + node + "/journal")));
+        NodeDirectory files =
+                new NodeDirectory(node, settings.directory(), directory.resolve("node" + node + "/journal"));
+        files.open();
+        NodeNetwork network = new NodeNetwork(settings);
+        Peers peers = new Peers(settings, network);
+        opened.add(peers);
+        AeronErrors errors = new AeronErrors(() -> {}, System::nanoTime);
+        return new Admission(new NodeContext(settings, files, network, peers, errors, new NodeCounters()), () -> false);
     }
 
     /** Lets a node be there that says this of itself, and has no files to give. */
     private void open(int node, NodeState state) throws IOException {
-        ports.add(NodePort.open(members.get(node), new NodePort.Node() {
+        opened.add(NodePort.open(members.get(node), new NodeNetwork(settings(node)), new NodePort.Node() {
             @Override
-            public NodeFormat format() {
-                return NodeFormat.BASELINE;
+            public NodeReport report(NodeReport.Query query) {
+                return NodeReport.ofEarlierRelease(state, NodeHealth.UNKNOWN, NodeFormat.BASELINE);
             }
 
             @Override
-            public NodeState state() {
-                return state;
-            }
-
-            @Override
-            public NodePort.Held hold() throws IOException {
+            public PinnedFiles pin() throws IOException {
                 throw new IOException("no files");
             }
 
             @Override
-            public boolean release() {
-                return true;
+            public void scrub() {
+                throw new UnsupportedOperationException("no files");
             }
         }));
     }
@@ -98,12 +103,8 @@ class AdmissionTest {
 
         admission(0).run();
 
-        assertTrue(refusalOfCopy(cluster).contains("cluster.node=0 filesOf=2"));
-    }
-
-    private String refusalOfCopy(Path cluster) throws IOException {
         Files.writeString(cluster.resolve("node"), "2");
-        return refusal(0);
+        assertTrue(refusal(0).contains("cluster.node=0 filesOf=2"));
     }
 
     @Test
@@ -134,6 +135,6 @@ class AdmissionTest {
                 assertEquals(-1, new DataInputStream(caller.getInputStream()).read());
             }
         }
-        assertEquals(state(1, Phase.LEADS), NodeCall.state(members.get(1)).orElseThrow());
+        assertEquals(Optional.of(NodeFormat.BASELINE), NodeCall.format(members.get(1)));
     }
 }

@@ -1,9 +1,11 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.JournalHead;
+import io.epona.broker.replica.PinnedJournal;
 import io.epona.broker.replica.Place;
 import io.epona.broker.store.EffectsFormat;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.DirectBuffer;
@@ -58,13 +60,23 @@ class Witness implements Agreement.Member {
     }
 
     @Override
-    public List<HeldFile> holdFiles() {
-        return List.of();
+    public PinnedJournal pinJournal() throws IOException {
+        throw new IOException("a witness has no journal");
     }
 
     @Override
-    public boolean releaseFiles() {
-        return false;
+    public JournalHead head() {
+        return JournalHead.START;
+    }
+
+    @Override
+    public long scrubRate() {
+        return 0;
+    }
+
+    @Override
+    public void onLeft() {
+        failure = new AssertionError("node has left to resync");
     }
 
     @Override

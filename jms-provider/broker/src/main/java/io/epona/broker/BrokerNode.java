@@ -45,7 +45,7 @@ public final class BrokerNode implements AutoCloseable {
      * @param onServing is given the broker each time this node begins to serve
      */
     public static BrokerNode start(BrokerBuilder settings, Agreement agreement, Consumer<EponaBroker> onServing) {
-        BrokerNode node = new BrokerNode(settings, new Replica(agreement), onServing);
+        BrokerNode node = new BrokerNode(settings, new Replica(agreement, settings.scrubRate()), onServing);
         node.thread.start();
         return node;
     }
@@ -81,8 +81,8 @@ public final class BrokerNode implements AutoCloseable {
         try {
             broker = settings.start();
         } catch (BrokerStartException | RuntimeException e) {
-            if (replica.lossCount() > lossCount) {
-                // It was deposed before it could serve anybody.
+            if (replica.resyncAfter(e) || replica.lossCount() > lossCount) {
+                // Its files are damaged, or it was deposed before it could serve anybody.
                 return true;
             }
             throw e;
@@ -93,7 +93,7 @@ public final class BrokerNode implements AutoCloseable {
             broker.close();
         }
         broker.awaitEnd();
-        if (replica.lossCount() == lossCount) {
+        if (!broker.failure().map(replica::resyncAfter).orElse(false) && replica.lossCount() == lossCount) {
             broker.failure().ifPresent(this::fail);
             return false;
         }

@@ -3,6 +3,7 @@ package io.epona.broker;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.replica.HeldFile;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.store.UnsupportedFormatException;
@@ -88,6 +89,7 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     private void open() throws BrokerStartException {
+        rejectNodeDirectory();
         SSLContext tls = settings.tls().isPresent() ? tls(settings.tls().get()) : null;
         if (settings.isDurable() && settings.durability() == Durability.MEMORY) {
             LOGGER.warn(
@@ -96,16 +98,7 @@ public final class EponaBroker implements AutoCloseable {
                     settings.durability().label());
         }
         access = openAccess();
-        CoreSettings coreSettings = new CoreSettings(
-                settings.limits(),
-                settings.resumeGraceMs(),
-                settings.isDurable(),
-                settings.durability(),
-                settings.destinations(),
-                users(),
-                settings.transactions(),
-                settings.replica() == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
-                budgets.heap());
+        CoreSettings coreSettings = coreSettings();
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
             if (settings.isDurable()) {
@@ -146,6 +139,30 @@ public final class EponaBroker implements AutoCloseable {
                     settings.host());
         }
         listen(tls);
+    }
+
+    private CoreSettings coreSettings() {
+        return new CoreSettings(
+                settings.limits(),
+                settings.resumeGraceMs(),
+                settings.isDurable(),
+                settings.durability(),
+                settings.destinations(),
+                users(),
+                settings.transactions(),
+                settings.replica() == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
+                budgets.heap());
+    }
+
+    /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
+    private void rejectNodeDirectory() throws BrokerStartException {
+        Path directory = settings.directory();
+        if (settings.isDurable() && settings.replica() == null && HeldFile.isOfClusterNode(directory)) {
+            throw new BrokerStartException(
+                    Reason.DIRECTORY_NOT_USABLE,
+                    "this is the directory of a cluster node; start it with cluster.members, or convert it with"
+                            + " epona cluster detach: directory=" + directory);
+        }
     }
 
     private static SSLContext tls(ServerTls tls) throws BrokerStartException {

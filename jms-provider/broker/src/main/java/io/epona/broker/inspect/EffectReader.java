@@ -226,6 +226,10 @@ public final class EffectReader {
         fields.put("term", effect.term());
         fields.put("sequence", effect.sequence());
         fields.put("logPosition", effect.logPosition());
+        if (view.version() >= BatchAgreedDecoder.hashSinceVersion()) {
+            fields.put("clusterId", HexFormat.of().toHexDigits(effect.clusterId()));
+            fields.put("hash", HexFormat.of().toHexDigits(effect.hash()));
+        }
     }
 
     private void describeNumbers(RecordView view, Map<String, Object> fields) {

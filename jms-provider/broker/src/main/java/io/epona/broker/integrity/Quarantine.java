@@ -189,8 +189,8 @@ public final class Quarantine {
     private void failOverIfReplicated(long position) {
         DamagedRanges.Range range = ranges.at(position);
         if (journal.isReplicated() && range != null && range.isOfDisk()) {
-            throw new JournalFailedException("a message is damaged on this node's disk, and another node takes over;"
-                    + " start this one with an empty directory: position=" + position);
+            throw JournalFailedException.damage(
+                    "a message is damaged on this node's disk, and another node takes over: position=" + position);
         }
     }
 

@@ -20,28 +20,28 @@ final class AgreedRecord {
     private final BatchAgreedEncoder encoder = new BatchAgreedEncoder();
     private final BatchAgreedDecoder decoder = new BatchAgreedDecoder();
 
-    /** Writes one; where it is. */
-    long write(EffectSink sink, Place place, long logPosition) {
-        MutableDirectBuffer buffer = sink.claim(TYPE, EffectsFormat.BASELINE, LENGTH);
+    /** Writes one, and returns its position. */
+    long write(EffectSink sink, JournalHead head) {
+        // Until the cluster has an id, a resync may copy this record to a node of any release.
+        int version = head.clusterId() == 0 ? EffectsFormat.BASELINE : BatchLink.SINCE_VERSION;
+        MutableDirectBuffer buffer = sink.claim(TYPE, version, LENGTH);
         encoder.wrapAndApplyHeader(buffer, sink.claimOffset(), headerEncoder)
-                .term(place.term())
-                .sequence(place.sequence())
-                .logPosition(logPosition);
-        // Every release reads this record, and a resync copies it to nodes of any of them.
-        headerEncoder.version(EffectsFormat.BASELINE);
+                .term(head.place().term())
+                .sequence(head.place().sequence())
+                .logPosition(head.logPosition())
+                .clusterId(head.clusterId())
+                .hash(head.hash());
+        headerEncoder.version(version);
         return sink.commit(true);
     }
 
-    /** Reads one; valid until the next is read. */
-    void read(DirectBuffer buffer, int offset) {
+    JournalHead read(DirectBuffer buffer, int offset) {
         decoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-    }
-
-    Place place() {
-        return new Place(decoder.term(), decoder.sequence());
-    }
-
-    long logPosition() {
-        return decoder.logPosition();
+        boolean isLinked = headerDecoder.version() >= BatchLink.SINCE_VERSION;
+        return new JournalHead(
+                new Place(decoder.term(), decoder.sequence()),
+                decoder.logPosition(),
+                isLinked ? decoder.clusterId() : 0,
+                isLinked ? decoder.hash() : 0);
     }
 }

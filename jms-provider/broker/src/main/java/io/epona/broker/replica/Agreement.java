@@ -2,7 +2,6 @@ package io.epona.broker.replica;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -25,12 +24,11 @@ public interface Agreement extends AutoCloseable {
     }
 
     /**
-     * Takes part from now on.
+     * Takes part until {@link Member#onLeft} or {@link #close}.
      *
      * @param member hears what is agreed, on one thread, which it may hold up
      * @param logPosition how far this node's files reach, as {@link Member#onBatch} said; what is agreed behind it comes, and
      *     of what is before some may come again
-     * @throws LeftBehindException if that does not reach far enough; {@link #admit} then gives this node new ones
      */
     void join(Member member, long logPosition) throws IOException;
 
@@ -49,6 +47,15 @@ public interface Agreement extends AutoCloseable {
     /** Why no more messages should be taken in, though others may be given out; empty if nothing is against it. Any thread. */
     default String shortage() {
         return "";
+    }
+
+    /**
+     * Leaves the cluster, and has the next {@link #admit} replace this node's files. Any thread.
+     *
+     * @return false if the implementation cannot do that
+     */
+    default boolean resync(ResyncException cause) {
+        return false;
     }
 
     /** The cluster as this node sees it; empty if the implementation does not tell. Any thread; never blocks. */
@@ -70,7 +77,11 @@ public interface Agreement extends AutoCloseable {
 
     /** One node, as the agreement sees it. */
     interface Member {
-        /** A term begins, and all has come that was agreed in former ones. */
+        /**
+         * A term begins, and all has come that was agreed in former ones.
+         *
+         * @throws ResyncException if this node was elected, and its journal is not fit to lead
+         */
         void onTerm(long term, boolean isLeader);
 
         /**
@@ -78,6 +89,7 @@ public interface Agreement extends AutoCloseable {
          *
          * @param batch valid until this returns
          * @param logPosition where the nodes' common log goes on behind it
+         * @throws ResyncException if the batch does not continue this node's journal
          */
         void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition);
 
@@ -91,14 +103,20 @@ public interface Agreement extends AutoCloseable {
         long syncedLogPosition();
 
         /**
-         * Keeps the files of this node's journal as they are, for somebody who copies them: nothing is dropped.
+         * Pins the journal's files for another node to copy. Any thread.
          *
-         * @return the files up to where they are written; none if this node does not follow
+         * @throws IOException if the journal is not open
          */
-        List<HeldFile> holdFiles() throws IOException;
+        PinnedJournal pinJournal() throws IOException;
 
-        /** They need not be kept any more; whether they were until now. */
-        boolean releaseFiles();
+        /** The last batch in the journal; on a leader, the last that it has proposed. Any thread; never blocks. */
+        JournalHead head();
+
+        /** How many bytes a second a background check of this node's files may read; 0 for no such check. */
+        long scrubRate();
+
+        /** This node has left the cluster to resync: it must close its files, and be admitted and join again. */
+        void onLeft();
 
         /** The highest effects version in this node's journal. Any thread; never blocks. */
         int activeEffectsVersion();

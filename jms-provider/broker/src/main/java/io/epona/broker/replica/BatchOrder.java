@@ -23,6 +23,14 @@ public final class BatchOrder {
     /** Nothing was agreed yet. */
     public BatchOrder() {}
 
+    /** Continues after a complete batch. */
+    public static BatchOrder after(Place place) {
+        BatchOrder order = new BatchOrder();
+        order.term = place.term();
+        order.last = place;
+        return order;
+    }
+
     /** A term begins: nothing of former ones counts any more. */
     public void onTerm(long newTerm) {
         term = newTerm;

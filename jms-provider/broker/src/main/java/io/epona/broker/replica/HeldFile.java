@@ -45,6 +45,11 @@ public record HeldFile(Path path, long length) {
         }
     }
 
+    /** Whether a data directory belongs to a node of a cluster, so that nothing else may write to its journal. */
+    public static boolean isOfClusterNode(Path data) {
+        return Files.exists(data.resolve("cluster/node")) || Files.exists(data.resolve("cluster/agreement"));
+    }
+
     /** What a journal has in common with its copies and with no other; {@link #NO_JOURNAL} if there is none. */
     public static long journalId(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {

@@ -14,6 +14,23 @@ final class IncomingBatch {
         next = OutgoingBatch.HEADER_LENGTH;
     }
 
+    /**
+     * Reads the link and moves behind it; null if the batch has none.
+     *
+     * @throws ResyncException if the batch does not have the checksum that the link names
+     */
+    BatchLink readLink() {
+        if (!next() || type() != BatchLink.TYPE) {
+            next = OutgoingBatch.HEADER_LENGTH;
+            return null;
+        }
+        BatchLink link = BatchLink.read(batch, offset());
+        if (link.checksum() != BatchLink.checksum(batch, next)) {
+            throw new ResyncException(ResyncReason.RAFT_STATE_LOST, "batch in the Raft log fails its checksum");
+        }
+        return link;
+    }
+
     long timeMs() {
         return batch.getLong(OutgoingBatch.TIME_OFFSET, OutgoingBatch.ORDER);
     }

@@ -19,7 +19,10 @@ final class LogMarks {
 
     /** A batch ends there, behind all others. */
     void add(Place place, long position) {
-        if (marks.isEmpty() || position - marks.getLast().position() >= spacing) {
+        if (place.equals(Place.START)) {
+            // The journal has become the initial state of a new cluster.
+            marks.clear();
+        } else if (marks.isEmpty() || position - marks.getLast().position() >= spacing) {
             marks.addLast(new Mark(place, position));
         }
     }

@@ -27,9 +27,7 @@ final class OutgoingBatch {
 
     void add(int type, int version, boolean endsGroup, DirectBuffer buffer, int offset, int bodyLength) {
         records.checkLimit(length + PREFIX_LENGTH + bodyLength);
-        records.putInt(length, bodyLength, ORDER);
-        records.putShort(length + TYPE_OFFSET, (short) (endsGroup ? type | ENDS_GROUP : type), ORDER);
-        records.putShort(length + VERSION_OFFSET, (short) version, ORDER);
+        putPrefix(records, length, endsGroup ? type | ENDS_GROUP : type, version, bodyLength);
         records.putBytes(length + PREFIX_LENGTH, buffer, offset, bodyLength);
         length += PREFIX_LENGTH + bodyLength;
         if (endsGroup) {
@@ -46,17 +44,41 @@ final class OutgoingBatch {
         return length == 0;
     }
 
-    /** The batch, after which the next begins. */
-    byte[] take(long timeMs, Place dropped) {
-        byte[] bytes = new byte[HEADER_LENGTH + length];
+    /**
+     * A complete batch.
+     *
+     * @param link its first record; null if it has none
+     */
+    record Content(byte[] bytes, BatchLink link) {}
+
+    /**
+     * Ends the batch, and begins the next.
+     *
+     * @param clusterId 0 if the effects version allows no {@link BatchLink} yet
+     */
+    Content take(long timeMs, Place dropped, long clusterId, long previousHash) {
+        int recordsOffset = HEADER_LENGTH + (clusterId == 0 ? 0 : PREFIX_LENGTH + BatchLink.LENGTH);
+        byte[] bytes = new byte[recordsOffset + length];
         NioBuffer batch = new NioBuffer();
         batch.wrap(bytes);
         batch.putLong(TIME_OFFSET, timeMs, ORDER);
         batch.putLong(DROPPED_TERM_OFFSET, dropped.term(), ORDER);
         batch.putLong(DROPPED_SEQUENCE_OFFSET, dropped.sequence(), ORDER);
-        batch.putBytes(HEADER_LENGTH, records, 0, length);
+        batch.putBytes(recordsOffset, records, 0, length);
         length = 0;
         completeLength = 0;
-        return bytes;
+        if (clusterId == 0) {
+            return new Content(bytes, null);
+        }
+        BatchLink link = new BatchLink(clusterId, previousHash, BatchLink.checksum(batch, recordsOffset));
+        putPrefix(batch, HEADER_LENGTH, BatchLink.TYPE | ENDS_GROUP, BatchLink.SINCE_VERSION, BatchLink.LENGTH);
+        link.write(batch, HEADER_LENGTH + PREFIX_LENGTH);
+        return new Content(bytes, link);
+    }
+
+    private static void putPrefix(NioBuffer buffer, int offset, int type, int version, int bodyLength) {
+        buffer.putInt(offset, bodyLength, ORDER);
+        buffer.putShort(offset + TYPE_OFFSET, (short) type, ORDER);
+        buffer.putShort(offset + VERSION_OFFSET, (short) version, ORDER);
     }
 }

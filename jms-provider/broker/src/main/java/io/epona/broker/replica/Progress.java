@@ -18,8 +18,9 @@ final class Progress implements RecoveryHandler {
     private final AgreedRecord agreed = new AgreedRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final LogMarks marks;
-    private Place place = Place.START;
-    private long logPosition;
+    private volatile JournalHead head = JournalHead.START;
+    private long tailStart = -1;
+    private boolean isCheckpointForeign;
     private volatile int effectsVersion = EffectsFormat.BASELINE;
 
     Progress(RecoveryHandler broker, LogMarks marks) {
@@ -27,13 +28,27 @@ final class Progress implements RecoveryHandler {
         this.marks = marks;
     }
 
-    Place place() {
-        return place;
+    /** Any thread. */
+    JournalHead head() {
+        return head;
     }
 
-    /** Where the common log goes on that the nodes have agreed on, or a little before. */
+    Place place() {
+        return head.place();
+    }
+
     long logPosition() {
-        return logPosition;
+        return head.logPosition();
+    }
+
+    /** The position of the first recovered record behind the last complete batch, -1 if there is none. */
+    long tailStart() {
+        return tailStart;
+    }
+
+    /** Whether recovery started from a checkpoint that a single broker wrote, and found no batch behind it. */
+    boolean isCheckpointForeign() {
+        return isCheckpointForeign;
     }
 
     /** The highest version of a record so far, which is the active one. Any thread. */
@@ -53,16 +68,15 @@ final class Progress implements RecoveryHandler {
     }
 
     /** Notes that a batch is complete, behind all of its records. */
-    void complete(EffectSink files, Place newPlace, long newLogPosition) {
-        place = newPlace;
-        logPosition = newLogPosition;
-        marks.add(place, agreed.write(files, place, logPosition));
+    void complete(EffectSink files, JournalHead newHead) {
+        head = newHead;
+        marks.add(newHead.place(), agreed.write(files, newHead));
     }
 
     /** Says the same in a checkpoint, before which the log is not read. */
     void complete(CheckpointWriter checkpoint) {
         CheckpointSink sink = new CheckpointSink(checkpoint);
-        agreed.write(sink, place, logPosition);
+        agreed.write(sink, head);
         sink.flush();
     }
 
@@ -70,11 +84,12 @@ final class Progress implements RecoveryHandler {
     public void onRecord(RecordView view) {
         onVersion(view.version());
         if (view.type() == AgreedRecord.TYPE) {
-            agreed.read(view.buffer(), view.offset());
-            place = agreed.place();
-            logPosition = agreed.logPosition();
-            marks.add(place, view.position());
+            head = agreed.read(view.buffer(), view.offset());
+            marks.add(head.place(), view.position());
+            tailStart = -1;
+            isCheckpointForeign = false;
         } else {
+            tailStart = tailStart < 0 ? view.position() : tailStart;
             broker.onRecord(view);
         }
     }
@@ -86,7 +101,8 @@ final class Progress implements RecoveryHandler {
 
     @Override
     public boolean onCheckpoint(CheckpointReader reader) {
-        return broker.onCheckpoint(new CheckpointReader() {
+        isCheckpointForeign = true;
+        boolean isUsed = broker.onCheckpoint(new CheckpointReader() {
             @Override
             public boolean next(CheckpointBlock block) {
                 boolean isThere = reader.next(block);
@@ -94,9 +110,8 @@ final class Progress implements RecoveryHandler {
                     CheckpointSink.read(block, (type, buffer, offset) -> {
                         onVersion(header.wrap(buffer, offset).version());
                         if (type == AgreedRecord.TYPE) {
-                            agreed.read(buffer, offset);
-                            place = agreed.place();
-                            logPosition = agreed.logPosition();
+                            head = agreed.read(buffer, offset);
+                            isCheckpointForeign = false;
                         }
                     });
                 }
@@ -113,5 +128,7 @@ final class Progress implements RecoveryHandler {
                 return reader.length();
             }
         });
+        isCheckpointForeign &= isUsed;
+        return isUsed;
     }
 }

@@ -4,12 +4,14 @@ import io.epona.broker.store.EffectsFormat;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.RecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.protocol.WaitTimeouts;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
@@ -34,7 +36,8 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private static final long NOT_ELECTED = -1;
 
     private final Agreement agreement;
-    private boolean isJoined;
+    private final long scrubRate;
+    private Membership membership = Membership.OUT;
     private boolean isClosed;
     private Throwable failure;
     /** Null unless the node follows. */
@@ -43,6 +46,9 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private long electedTerm = NOT_ELECTED;
     /** Null unless the node leads. */
     private volatile ReplicatedJournal leading;
+
+    /** Null while the files are closed. */
+    private Standby files;
 
     private DurabilityListener broker;
     private Place place = Place.START;
@@ -58,7 +64,15 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private volatile int commonEffectsVersion = EffectsFormat.BASELINE;
     private final ClusterClock clock;
 
-    public Replica(Agreement agreement) {
+    private enum Membership {
+        OUT,
+        ADMITTED,
+        JOINED
+    }
+
+    /** @param scrubRate see {@link #scrubRate} */
+    public Replica(Agreement agreement, long scrubRate) {
+        this.scrubRate = scrubRate;
         this.agreement = agreement;
         this.clock = new ClusterClock(agreement.clock(), System::nanoTime);
     }
@@ -72,24 +86,65 @@ public final class Replica implements Agreement.Member, AutoCloseable {
      */
     public Journal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
-        if (!isJoined) {
-            try {
-                agreement.admit(config.directory());
-            } catch (IOException e) {
-                throw cannotJoin(e);
-            }
-        }
+        admit(config.directory());
         Progress recovered = new Progress(onRecovered, new LogMarks(config.segmentLength() / MARKS_PER_SEGMENT));
-        SegmentJournal files = SegmentJournal.open(config, recovered, new FilesListener());
+        SegmentJournal opened = SegmentJournal.open(config, recovered, new FilesListener());
         Journal journal = null;
         try {
-            journal = follow(new Standby(config.directory(), files, onRecovered, recovered, clock), listener);
+            journal = follow(new Standby(config.directory(), opened, onRecovered, recovered, clock), listener);
             return journal;
         } finally {
             if (journal == null) {
-                files.close();
+                opened.close();
             }
         }
+    }
+
+    private void admit(Path journal) throws JournalOpenException {
+        synchronized (this) {
+            if (membership != Membership.OUT) {
+                return;
+            }
+        }
+        try {
+            agreement.admit(journal);
+        } catch (IOException e) {
+            throw cannotJoin(e);
+        }
+        synchronized (this) {
+            membership = Membership.ADMITTED;
+            // Of the files before a resync.
+            snapshotEnd = 0;
+            snapshotLogPosition = 0;
+            syncedLogPosition = 0;
+        }
+    }
+
+    /**
+     * Has the next {@link #open} replace this node's files if their damage is what ended its broker.
+     *
+     * @return whether it will
+     */
+    public boolean resyncAfter(Throwable brokerFailure) {
+        for (Throwable cause = brokerFailure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof JournalCorruptException
+                    || cause instanceof JournalFailedException failed && failed.isDamage()) {
+                boolean isPossible =
+                        agreement.resync(new ResyncException(ResyncReason.JOURNAL_DAMAGED, cause.getMessage()));
+                if (isPossible) {
+                    onLeft();
+                }
+                return isPossible;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public synchronized void onLeft() {
+        onDeposed();
+        membership = Membership.OUT;
+        notifyAll();
     }
 
     /** Hears of this node's files alone: that they are written, which ends backpressure, or cannot be. */
@@ -112,28 +167,27 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         progress = newStandby.progress();
         LOGGER.info("node follows: place={} logPosition={}", progress.place(), progress.logPosition());
         standby = newStandby;
+        files = newStandby;
         notifyAll();
         try {
-            if (!isJoined && !isOver()) {
+            if (membership == Membership.ADMITTED && !isOver()) {
+                membership = Membership.JOINED;
                 agreement.join(this, progress.logPosition());
-                isJoined = true;
             }
-            while (electedTerm == NOT_ELECTED && !isOver()) {
+            while (electedTerm == NOT_ELECTED && isMember()) {
                 wait();
             }
             if (isOver()) {
                 throw new JournalOpenException(
                         failure == null ? "node was stopped while it followed" : "node failed: cause=" + failure,
                         failure);
+            } else if (!isMember()) {
+                lossCount++;
+                throw new JournalOpenException("node closes its files to resync", null);
             }
             broker = listener;
             leading = new ReplicatedJournal(newStandby, electedTerm, agreement, clock, listener, this::release);
             return leading;
-        } catch (LeftBehindException e) {
-            // Whoever opens the node's files tries again, as after every life that has ended.
-            LOGGER.warn("node begins anew: {}", e.getMessage());
-            lossCount++;
-            throw cannotJoin(e);
         } catch (IOException e) {
             throw cannotJoin(e);
         } catch (InterruptedException e) {
@@ -141,6 +195,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             throw new JournalOpenException("interrupted while the node followed", e);
         } finally {
             standby = null;
+            files = leading == null ? null : files;
             electedTerm = NOT_ELECTED;
         }
     }
@@ -151,6 +206,10 @@ public final class Replica implements Agreement.Member, AutoCloseable {
 
     private boolean isOver() {
         return isClosed || failure != null;
+    }
+
+    private boolean isMember() {
+        return membership == Membership.JOINED && !isOver();
     }
 
     /** The consensus layer of this node. */
@@ -190,7 +249,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         return place;
     }
 
-    /** How often this node led and does no more. */
+    /** How often this node has lost the leadership, or has closed its files to resync. */
     public synchronized int lossCount() {
         return lossCount;
     }
@@ -202,6 +261,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         // A member may have been downgraded since this node last led.
         commonEffectsVersion = EffectsFormat.BASELINE;
         if (isLeader && awaitLife()) {
+            standby.requireCommitted();
             clock.takeOver();
             electedTerm = term;
             notifyAll();
@@ -211,7 +271,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     /** Waits while the node is between two lives; false if there is none to come. */
     private boolean awaitLife() {
         boolean wasInterrupted = false;
-        while (standby == null && leading == null && !isOver()) {
+        while (standby == null && leading == null && isMember()) {
             try {
                 wait();
             } catch (InterruptedException e) {
@@ -221,7 +281,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         if (wasInterrupted) {
             Thread.currentThread().interrupt();
         }
-        return !isOver();
+        return isMember();
     }
 
     @Override
@@ -255,14 +315,26 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     @Override
-    public synchronized List<HeldFile> holdFiles() throws IOException {
-        return standby == null ? List.of() : standby.hold();
+    public PinnedJournal pinJournal() throws IOException {
+        Standby open;
+        synchronized (this) {
+            open = files;
+        }
+        if (open == null) {
+            throw new IOException("journal is not open");
+        }
+        return open.pin();
     }
 
     @Override
-    public synchronized boolean releaseFiles() {
-        // A leader drops what it likes, and a standby that began since has held nothing.
-        return standby != null && standby.release();
+    public JournalHead head() {
+        Progress current = progress;
+        return current == null ? JournalHead.START : current.head();
+    }
+
+    @Override
+    public long scrubRate() {
+        return scrubRate;
     }
 
     @Override
@@ -290,6 +362,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             if (leading == journal) {
                 leading = null;
             }
+            files = null;
         }
     }
 

@@ -14,6 +14,7 @@ import io.epona.journal.SegmentJournal;
 import io.epona.journal.timing.Durations;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
@@ -113,11 +114,23 @@ final class ReplicatedJournal implements Journal {
 
     private void propose() {
         Place place = new Place(term, ++sequence);
-        byte[] content = batch.take(clock.time(), dropped);
-        progress.complete(new JournalSink(files), place, logPosition);
+        OutgoingBatch.Content content =
+                batch.take(clock.time(), dropped, clusterId(), progress.head().hash());
+        BatchLink link = content.link();
+        progress.complete(
+                new JournalSink(files),
+                new JournalHead(
+                        place, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash()));
         sealedPosition = files.seal();
         proposed.add(new Sealed(place.sequence(), sealedPosition));
-        agreement.propose(place, content);
+        agreement.propose(place, content.bytes());
+    }
+
+    /** The first leader that may write one chooses it. */
+    private long clusterId() {
+        long known = progress.head().clusterId();
+        boolean isDue = known == 0 && progress.effectsVersion() >= BatchLink.SINCE_VERSION;
+        return isDue ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : known;
     }
 
     /**

@@ -9,7 +9,6 @@ import io.epona.journal.RecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -28,8 +27,7 @@ final class Standby {
     private final ClusterClock clock;
     private final IncomingBatch batch = new IncomingBatch();
     private final RecordView view = new RecordView();
-    /** How many copy the files at this moment. */
-    private int holders;
+    private final UncommittedTail tail;
 
     /** @param clock hears what the leader's one says */
     Standby(Path directory, SegmentJournal files, RecoveryHandler broker, Progress progress, ClusterClock clock) {
@@ -38,6 +36,7 @@ final class Standby {
         this.broker = broker;
         this.progress = progress;
         this.clock = clock;
+        tail = new UncommittedTail(files, progress.tailStart());
     }
 
     SegmentJournal files() {
@@ -54,19 +53,49 @@ final class Standby {
         return files.appendPosition();
     }
 
-    /** Drops none of the files until {@link #release}; what is written of them. */
-    List<HeldFile> hold() throws IOException {
-        List<HeldFile> held = HeldFile.ofJournal(directory, files.durablePosition());
-        holders++;
-        return held;
+    /** Any thread, also after this node has become the leader. */
+    PinnedJournal pin() throws IOException {
+        return PinnedJournal.of(directory, files);
     }
 
-    /** Whether they were held. */
-    boolean release() {
-        return holders > 0 && holders-- > 0;
+    /**
+     * This node is elected, so it has applied all that was committed.
+     *
+     * @throws ResyncException if its journal has more than that
+     */
+    void requireCommitted() {
+        if (progress.isCheckpointForeign()) {
+            throw new ResyncException(ResyncReason.DIVERGED, "journal was last used by a single broker");
+        }
+        tail.requireEmpty();
     }
 
-    /** The next batch is agreed. */
+    /** Checks that a batch continues this journal, and moves to its first effect. */
+    private JournalHead follow(Place place, DirectBuffer buffer, int offset, int length, long logPosition) {
+        if (!tail.isEmpty()) {
+            batch.wrap(buffer, offset, length);
+            tail.match(batch);
+        }
+        requireCommitted();
+        batch.wrap(buffer, offset, length);
+        BatchLink link = batch.readLink();
+        JournalHead own = progress.head();
+        boolean isContinued = link == null
+                ? own.clusterId() == 0
+                : link.previousHash() == own.hash() && (own.clusterId() == 0 || own.clusterId() == link.clusterId());
+        if (!isContinued) {
+            throw new ResyncException(
+                    ResyncReason.DIVERGED,
+                    "journal has another history than the leader's: lastBatch=" + own.place() + " nextBatch=" + place);
+        }
+        return new JournalHead(place, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
+    }
+
+    /**
+     * Applies the next committed batch.
+     *
+     * @throws ResyncException if it does not continue this journal; then nothing of it is applied
+     */
     void onBatch(Place place, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (place.compareTo(progress.place()) <= 0) {
             // A node that starts is told again what it has.
@@ -75,7 +104,7 @@ final class Standby {
         while (files.isSaturated()) {
             LockSupport.parkNanos(PAUSE_NS);
         }
-        batch.wrap(buffer, offset, length);
+        JournalHead head = follow(place, buffer, offset, length, logPosition);
         clock.hear(batch.timeMs());
         while (batch.next()) {
             // Before the record is stored, so that the journal stays one that this release opens.
@@ -91,11 +120,11 @@ final class Standby {
             broker.onRecord(view);
         }
         // The leader has copied what is needed of it to the end of the log.
-        long unneeded = holders > 0 ? -1 : progress.marks().takeUpTo(batch.dropped());
+        long unneeded = progress.marks().takeUpTo(batch.dropped());
         if (unneeded >= 0) {
             LogStart.write(files, progress.effectsVersion(), unneeded);
         }
-        progress.complete(new JournalSink(files), place, logPosition);
+        progress.complete(new JournalSink(files), head);
         files.flush(DurabilityLevel.OS);
         if (unneeded >= 0) {
             files.dropBefore(unneeded);

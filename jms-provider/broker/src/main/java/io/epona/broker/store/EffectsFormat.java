@@ -1,5 +1,6 @@
 package io.epona.broker.store;
 
+import io.epona.broker.effects.BatchLinkedEncoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
 import io.epona.broker.effects.HistoryCommittedEncoder;
@@ -46,6 +47,7 @@ public final class EffectsFormat implements Recorded {
     static int sinceVersion(int type) {
         return switch (type) {
             case FormatActivatedEncoder.TEMPLATE_ID, LogStart.TYPE -> 7;
+            case BatchLinkedEncoder.TEMPLATE_ID -> 8;
             case HistoryRescheduledEncoder.TEMPLATE_ID,
                     HistoryDeletedEncoder.TEMPLATE_ID,
                     HistoryCommittedEncoder.TEMPLATE_ID -> HistoryEffects.VERSION;

@@ -16,7 +16,23 @@ public final class CertificateNames {
     /** Of the alternative names: e-mail, host, URI, address. The others are not text. */
     private static final Set<Integer> TEXTS = Set.of(1, 2, 6, 7);
 
+    private static final Set<Integer> HOSTS = Set.of(2, 7);
+
     private CertificateNames() {}
+
+    /** The host names and addresses among the alternative names. */
+    public static List<String> hosts(X509Certificate certificate) {
+        try {
+            Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+            return (alternatives == null ? List.<List<?>>of() : alternatives)
+                    .stream()
+                            .filter(alternative -> HOSTS.contains(alternative.get(0)))
+                            .map(alternative -> alternative.get(1).toString())
+                            .toList();
+        } catch (CertificateParsingException e) {
+            return List.of();
+        }
+    }
 
     /** The whole subject, its common name, then the alternative names in their order. */
     public static List<String> of(X509Certificate certificate) {

@@ -12,6 +12,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -115,7 +116,10 @@ final class Trust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        check(chain, socket.getInetAddress().getHostName(), () -> jdk.checkServerTrusted(chain, type, socket));
+        check(
+                chain,
+                ((SSLSocket) socket).getHandshakeSession().getPeerHost(),
+                () -> jdk.checkServerTrusted(chain, type, socket));
     }
 
     @Override

@@ -59,14 +59,14 @@ final class TestAuthority {
         return directory.resolve(NAME + ".pem");
     }
 
-    /** Issues a certificate for a host, by names and addresses, of one at least. */
+    /** Issues a certificate for a host, by names and addresses, of one at least. The nodes of a cluster also use it as clients. */
     Path issueToHost(String file, Collection<String> names, int days)
             throws IOException, InterruptedException, GeneralSecurityException {
         String alternatives = names.stream()
                 .map(name -> (name.matches("[\\d.]+|.*:.*") ? "ip:" : "dns:") + name)
                 .collect(Collectors.joining(","));
         String subject = "CN=" + names.iterator().next();
-        return issue(file, subject, days, "-ext", "san=" + alternatives, "-ext", "eku=serverAuth");
+        return issue(file, subject, days, "-ext", "san=" + alternatives, "-ext", "eku=serverAuth,clientAuth");
     }
 
     /** Issues a certificate for a user. */

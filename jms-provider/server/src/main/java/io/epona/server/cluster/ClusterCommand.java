@@ -13,7 +13,12 @@ import picocli.CommandLine.Spec;
         description = "Inspects and operates a cluster.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
-        subcommands = {ClusterStatusCommand.class, ClusterCanStopCommand.class, ClusterStepDownCommand.class})
+        subcommands = {
+            ClusterStatusCommand.class,
+            ClusterCanStopCommand.class,
+            ClusterStepDownCommand.class,
+            ClusterDetachCommand.class
+        })
 public final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;

@@ -27,13 +27,20 @@ final class CommonSettings implements Supplier<Map<String, Integer>> {
             ConfigKey.TLS_CERTIFICATE,
             ConfigKey.TLS_KEY,
             ConfigKey.TLS_TRUST,
+            ConfigKey.CLUSTER_SOURCE_PORTS,
+            ConfigKey.CLUSTER_TLS_CERTIFICATE,
+            ConfigKey.CLUSTER_TLS_KEY,
+            ConfigKey.CLUSTER_TLS_PASSWORD_FILE,
+            ConfigKey.CLUSTER_TLS_TRUST,
+            ConfigKey.CLUSTER_TLS_REQUIRED,
             ConfigKey.CLUSTER_NODE,
             ConfigKey.CLUSTER_MEMBERS);
 
     private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS);
 
     /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
-    private static final Set<ConfigKey> ADDED = EnumSet.of(ConfigKey.MAX_HEAP, ConfigKey.SCRUB_RATE);
+    private static final Set<ConfigKey> ADDED =
+            EnumSet.of(ConfigKey.MAX_HEAP, ConfigKey.SCRUB_RATE, ConfigKey.CLUSTER_MTU);
 
     private final Configuration configuration;
     private final Map<String, Integer> fixed = new LinkedHashMap<>();

@@ -175,13 +175,55 @@ public enum ConfigKey {
             "cluster.logLength",
             "4294967296",
             ValueRule.number(67_108_864, 1L << 50, "bytes"),
-            "of the nodes' common log that each keeps, so that a node that was away can catch up"),
+            "of the Raft log that each node keeps at most; a node that has missed more than half of it may have to resync"),
     /** Silence of the leader. */
     CLUSTER_TIMEOUT_MS(
             "cluster.heartbeatTimeoutMs",
             "1000",
             ValueRule.number(300, 60_000, "ms"),
-            "after which silence of the node that leads the others elect another"),
+            "the election timeout: so long followers wait for a heartbeat of the leader"),
+    /** Frame length. */
+    CLUSTER_MTU(
+            "cluster.mtu",
+            "0",
+            ValueRule.multiple(0, 8_192, 32, "bytes"),
+            "of the largest frame between nodes, fixed when the cluster is created; 0: 1408, or 8192 on loopback"),
+    /** Source ports. */
+    CLUSTER_SOURCE_PORTS(
+            "cluster.sourcePorts",
+            "",
+            ValueRule.text(),
+            "a range of at least 32 UDP ports from which a node sends, such as `7680-7711`; without it the system chooses"),
+    /** Certificate of the node. */
+    CLUSTER_TLS_CERTIFICATE(
+            "cluster.tls.certificate",
+            "",
+            ValueRule.path(),
+            "the file of the node's certificate; with one, traffic between nodes is [encrypted](cluster.md#encryption)"),
+    /** Key of the node. */
+    CLUSTER_TLS_KEY(
+            "cluster.tls.key",
+            "",
+            ValueRule.path(),
+            "the file of its private key, if that is not in `cluster.tls.certificate`"),
+    /** Password of the node's keys and stores. */
+    CLUSTER_TLS_PASSWORD_FILE(
+            "cluster.tls.passwordFile",
+            "",
+            ValueRule.path(),
+            "the file whose first line opens its encrypted keys and stores"),
+    /** Authorities of nodes. */
+    CLUSTER_TLS_TRUST(
+            "cluster.tls.trust",
+            "",
+            ValueRule.path(),
+            "the file of the authorities that issue the nodes' certificates"),
+    /** Migration to TLS. */
+    CLUSTER_TLS_REQUIRED(
+            "cluster.tls.required",
+            "true",
+            ValueRule.flag(),
+            "whether a node with a certificate rejects unencrypted traffic; `false` while a cluster is switched over"),
     /** Creation on first use. */
     AUTO_CREATE(
             "destinations.autoCreate",

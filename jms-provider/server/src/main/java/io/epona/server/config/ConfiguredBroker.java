@@ -91,7 +91,7 @@ public final class ConfiguredBroker {
         return Optional.of(new ServerTls(files, clients));
     }
 
-    private static Path path(Configuration configuration, ConfigKey key) {
+    static Path path(Configuration configuration, ConfigKey key) {
         return configuration.has(key) ? Path.of(configuration.text(key)) : null;
     }
 

@@ -5,6 +5,8 @@ import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
 import io.epona.cluster.AeronAgreement;
 import io.epona.cluster.ClusterSettings;
+import io.epona.cluster.NetworkSettings;
+import io.epona.protocol.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
@@ -37,7 +39,26 @@ public final class ConfiguredNode {
                         .normalize()
                         .resolve("cluster"),
                 configuration.number(ConfigKey.CLUSTER_LOG_LENGTH),
-                configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS));
+                configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS),
+                network(configuration));
         return BrokerNode.start(settings, new AeronAgreement(cluster, new CommonSettings(configuration)), onServing);
+    }
+
+    /**
+     * How the node talks to the others.
+     *
+     * @throws IllegalArgumentException if the settings for that are incomplete or wrong
+     */
+    public static NetworkSettings network(Configuration configuration) {
+        TlsFiles tls = new TlsFiles(
+                ConfiguredBroker.path(configuration, ConfigKey.CLUSTER_TLS_CERTIFICATE),
+                ConfiguredBroker.path(configuration, ConfigKey.CLUSTER_TLS_KEY),
+                ConfiguredBroker.path(configuration, ConfigKey.CLUSTER_TLS_PASSWORD_FILE),
+                ConfiguredBroker.path(configuration, ConfigKey.CLUSTER_TLS_TRUST));
+        return new NetworkSettings(
+                configuration.integer(ConfigKey.CLUSTER_MTU),
+                configuration.text(ConfigKey.CLUSTER_SOURCE_PORTS),
+                tls.equals(new TlsFiles(null, null, null, null)) ? null : tls,
+                configuration.flag(ConfigKey.CLUSTER_TLS_REQUIRED));
     }
 }

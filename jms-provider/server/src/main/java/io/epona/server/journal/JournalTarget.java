@@ -3,6 +3,7 @@ package io.epona.server.journal;
 import io.epona.broker.offline.BadMessageException;
 import io.epona.broker.offline.MessageImport;
 import io.epona.broker.offline.PortableMessage;
+import io.epona.broker.replica.HeldFile;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
@@ -23,8 +24,16 @@ final class JournalTarget implements ImportTarget {
     }
 
     static JournalTarget open(Path directory) throws CommandException, IOException {
+        Path segments = segmentsOf(directory);
+        if (HeldFile.isOfClusterNode(segments.toAbsolutePath().getParent())) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "this is the directory of a cluster node; import into the cluster with --url: directory="
+                            + directory,
+                    null);
+        }
         try {
-            return new JournalTarget(MessageImport.open(segmentsOf(directory)));
+            return new JournalTarget(MessageImport.open(segments));
         } catch (JournalLockedException e) {
             throw new CommandException(
                     ExitCode.FAILED, e.getMessage() + "; stop the broker, or send to it with --url", e);

@@ -1,4 +1,4 @@
-package io.epona.cluster;
+package io.epona.cluster.log;
 
 import io.epona.broker.replica.Place;
 import java.nio.ByteOrder;
@@ -9,8 +9,8 @@ import org.agrona.MutableDirectBuffer;
  * A part of a batch as it goes through the agreement: the format's version, the number of the part with the highest bit set in
  * the last one, both in 4 bytes, the batch's term and number in 8 each, and the content.
  */
-final class ProposalFrame {
-    static final int HEADER_LENGTH = 24;
+public final class ProposalFrame {
+    public static final int HEADER_LENGTH = 24;
 
     private static final int VERSION = 1;
     private static final int PART_OFFSET = 4;
@@ -23,14 +23,14 @@ final class ProposalFrame {
     private int offset;
     private int length;
 
-    static void writeHeader(MutableDirectBuffer buffer, Place place, int part, boolean isLast) {
+    public static void writeHeader(MutableDirectBuffer buffer, Place place, int part, boolean isLast) {
         buffer.putInt(0, VERSION, ORDER);
         buffer.putInt(PART_OFFSET, isLast ? part | LAST : part, ORDER);
         buffer.putLong(TERM_OFFSET, place.term(), ORDER);
         buffer.putLong(SEQUENCE_OFFSET, place.sequence(), ORDER);
     }
 
-    void wrap(DirectBuffer newBuffer, int newOffset, int newLength) {
+    public void wrap(DirectBuffer newBuffer, int newOffset, int newLength) {
         buffer = newBuffer;
         offset = newOffset;
         length = newLength;
@@ -41,23 +41,23 @@ final class ProposalFrame {
         }
     }
 
-    Place place() {
+    public Place place() {
         return new Place(buffer.getLong(offset + TERM_OFFSET, ORDER), buffer.getLong(offset + SEQUENCE_OFFSET, ORDER));
     }
 
-    int part() {
+    public int part() {
         return buffer.getInt(offset + PART_OFFSET, ORDER) & ~LAST;
     }
 
-    boolean isLast() {
+    public boolean isLast() {
         return (buffer.getInt(offset + PART_OFFSET, ORDER) & LAST) != 0;
     }
 
-    int contentOffset() {
+    public int contentOffset() {
         return offset + HEADER_LENGTH;
     }
 
-    int contentLength() {
+    public int contentLength() {
         return length - HEADER_LENGTH;
     }
 }

@@ -1,4 +1,4 @@
-package io.epona.cluster;
+package io.epona.cluster.files;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,20 +12,20 @@ import java.nio.file.Path;
  * @param name with its directory, the same on all nodes
  * @param length of what is given
  */
-record NodeFile(String name, long length, Source source) {
+public record NodeFile(String name, long length, Source source) {
     /** Opens it. */
     @FunctionalInterface
-    interface Source {
+    public interface Source {
         InputStream open() throws IOException;
     }
 
     /** One that only grows, or stays. */
-    static NodeFile of(String directory, Path file, long length) {
+    public static NodeFile of(String directory, Path file, long length) {
         return new NodeFile(directory + "/" + file.getFileName(), length, () -> Files.newInputStream(file));
     }
 
     /** A short one that is changed in place: as it is at this moment. */
-    static NodeFile copy(String directory, Path file) throws IOException {
+    public static NodeFile copy(String directory, Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         return new NodeFile(directory + "/" + file.getFileName(), bytes.length, () -> new ByteArrayInputStream(bytes));
     }

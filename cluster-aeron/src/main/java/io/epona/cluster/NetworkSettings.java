@@ -1,0 +1,36 @@
+package io.epona.cluster;
+
+import io.epona.cluster.net.SourcePorts;
+import io.epona.protocol.tls.TlsFiles;
+
+/**
+ * How the nodes of a cluster talk to each other.
+ *
+ * @param mtu the largest frame of a new Raft log, in bytes; 0 for 1408, or 8192 if all members are on loopback
+ * @param sourcePorts such as {@code 7680-7711}; empty lets the system choose
+ * @param tls the node's certificate and the authorities of the others; null for no encryption
+ * @param isTlsRequired with certificates: false also accepts unencrypted traffic, while a cluster is being switched over
+ */
+public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean isTlsRequired) {
+    /** No encryption, and whatever suits the network. */
+    public static final NetworkSettings DEFAULT = new NetworkSettings(0, "", null, true);
+
+    /** What each of Aeron's sockets asks of the system, in bytes. */
+    public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
+
+    private static final int MIN_MTU = 512;
+    private static final int MAX_MTU = 8_192;
+    private static final int FRAME_ALIGNMENT = 32;
+
+    /** Validates the whole. */
+    public NetworkSettings {
+        if (mtu != 0 && (mtu < MIN_MTU || mtu > MAX_MTU || mtu % FRAME_ALIGNMENT != 0)) {
+            throw new IllegalArgumentException("value not allowed: cluster.mtu=" + mtu + " allowed=0, or a multiple of "
+                    + FRAME_ALIGNMENT + " from " + MIN_MTU + " to " + MAX_MTU);
+        } else if (tls != null && (tls.certificate() == null || tls.trust() == null)) {
+            throw new IllegalArgumentException(
+                    "TLS between nodes needs both cluster.tls.certificate and cluster.tls.trust");
+        }
+        SourcePorts.parse(sourcePorts);
+    }
+}

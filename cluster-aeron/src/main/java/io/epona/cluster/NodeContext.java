@@ -1,0 +1,12 @@
+package io.epona.cluster;
+
+import io.epona.cluster.files.NodeDirectory;
+
+/** The parts of a node that outlive its resyncs and its restarts of Aeron. All are thread-safe. */
+record NodeContext(
+        ClusterSettings settings,
+        NodeDirectory directory,
+        NodeNetwork network,
+        Peers peers,
+        AeronErrors errors,
+        NodeCounters counters) {}

@@ -1,0 +1,106 @@
+package io.epona.cluster;
+
+import io.epona.broker.replica.BatchOrder;
+import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.JournalHead;
+import io.epona.broker.replica.OfflineReplica;
+import io.epona.broker.replica.ResyncException;
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.log.LogEntries;
+import io.epona.cluster.log.ProposalFrame;
+import io.epona.cluster.log.RaftLogFiles;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.disk.DirectoryEntries;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** Converts the data directory of a stopped node into that of a single broker, which may also start a new cluster. */
+public final class NodeDetachment {
+    private NodeDetachment() {}
+
+    /**
+     * What was done.
+     *
+     * @param appliedBatches that the Raft log had and the journal lacked
+     * @param problem why the Raft log could not be read to its end; empty if it could
+     * @param raftLog where the node's former Raft log is now, which nothing needs any more
+     */
+    public record Result(JournalHead head, int appliedBatches, String problem, Path raftLog) {}
+
+    /**
+     * Applies the rest of the node's Raft log to its journal, committed or not: the node cannot know which entries the others have
+     * confirmed to clients. Blocks while it reads the journal.
+     *
+     * @throws IOException if it is no node's directory, the node is running, or the journal cannot be opened
+     * @throws IllegalStateException if this JVM lacks {@link AeronAgreement#JVM_FLAGS}
+     */
+    public static Result run(Path data) throws IOException {
+        AeronAgreement.requireJvmFlags();
+        Path cluster = data.resolve("cluster");
+        Path journal = data.resolve("journal");
+        if (!HeldFile.isOfClusterNode(data) || HeldFile.journalId(journal) == HeldFile.NO_JOURNAL) {
+            throw new IOException("this is no directory of a cluster node with a journal: directory=" + data);
+        }
+        Closeable lock = NodeDirectory.lock(cluster);
+        try (lock) {
+            Path moved = data.resolve("cluster-detached-" + SystemEpochClock.INSTANCE.time());
+            Result result;
+            try (OfflineReplica replica = new OfflineReplica(journal)) {
+                Tail tail = new Tail(replica);
+                String problem = tail.apply(cluster);
+                result = new Result(replica.head(), tail.count, problem, moved);
+            } catch (JournalOpenException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+            new DirectoryEntries().rename(cluster, moved);
+            return result;
+        }
+    }
+
+    private static final class Tail implements LogEntries.Handler {
+        private final OfflineReplica replica;
+        private final BatchOrder order;
+        private final ProposalFrame frame = new ProposalFrame();
+        private int count;
+
+        Tail(OfflineReplica replica) {
+            this.replica = replica;
+            order = BatchOrder.after(replica.head().place());
+        }
+
+        String apply(Path cluster) throws IOException {
+            try {
+                RaftLogFiles files = new RaftLogFiles(cluster);
+                files.replay(replica.head().logPosition(), this);
+                files.inspect();
+                return "";
+            } catch (ResyncException e) {
+                return e.getMessage();
+            }
+        }
+
+        @Override
+        public void onTerm(long term) {
+            order.onTerm(term);
+        }
+
+        @Override
+        public void onProposal(DirectBuffer buffer, int offset, int length, long position) {
+            frame.wrap(buffer, offset, length);
+            if (order.accept(
+                            frame.place(),
+                            frame.part(),
+                            frame.isLast(),
+                            buffer,
+                            frame.contentOffset(),
+                            frame.contentLength())
+                    && frame.place().compareTo(replica.head().place()) > 0) {
+                replica.apply(frame.place(), order.batch(), order.batchLength(), position);
+                count++;
+            }
+        }
+    }
+}

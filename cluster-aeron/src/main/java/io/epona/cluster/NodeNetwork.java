@@ -1,0 +1,111 @@
+package io.epona.cluster;
+
+import io.epona.cluster.net.AddressCache;
+import io.epona.cluster.net.DatagramProtection;
+import io.epona.cluster.net.DriverSockets;
+import io.epona.cluster.net.NodeTls;
+import io.epona.cluster.net.SourcePorts;
+import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
+
+/** Opens a node's sockets, with or without encryption as configured. Thread-safe. */
+final class NodeNetwork {
+    private static final int CONNECT_TIMEOUT_MS = 500;
+
+    /** The first handshake of a JVM is slow. */
+    private static final int HANDSHAKE_TIMEOUT_MS = 3_000;
+
+    private final ClusterSettings settings;
+    private final AddressCache addresses = new AddressCache();
+
+    /** Both null without certificates. */
+    private final NodeTls tls;
+
+    private final DatagramProtection protection;
+
+    /** @throws IllegalArgumentException if a certificate file cannot be used */
+    NodeNetwork(ClusterSettings settings) {
+        this.settings = settings;
+        TlsFiles files = settings.network().tls();
+        try {
+            tls = files == null
+                    ? null
+                    : new NodeTls(
+                            files,
+                            settings.members().stream().map(ClusterMember::host).toList());
+        } catch (TlsException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        protection = files == null ? null : new DatagramProtection(settings.node(), isTlsRequired());
+    }
+
+    boolean isTlsRequired() {
+        return tls != null && settings.network().isTlsRequired();
+    }
+
+    Optional<DatagramProtection> protection() {
+        return Optional.ofNullable(protection);
+    }
+
+    AddressCache addresses() {
+        return addresses;
+    }
+
+    DriverSockets openSockets() throws IOException {
+        return new DriverSockets(SourcePorts.parse(settings.network().sourcePorts()), protection, this::memberAt);
+    }
+
+    private int memberAt(String endpoint) {
+        return IntStream.range(0, settings.members().size())
+                .filter(node -> settings.members().get(node).hasEndpoint(endpoint))
+                .findFirst()
+                .orElse(DatagramProtection.ANY_RECEIVER);
+    }
+
+    /** Connects to a member's TCP port; the result is an {@link SSLSocket} if the member is authenticated. */
+    Socket connect(ClusterMember member) throws IOException {
+        InetAddress address = addresses.refresh(member.host());
+        Socket socket = connect(address, member.port());
+        if (tls == null) {
+            return socket;
+        }
+        try {
+            socket.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
+            return tls.connect(socket, member.host());
+        } catch (IOException e) {
+            socket.close();
+            if (isTlsRequired() || e instanceof SocketTimeoutException) {
+                throw e;
+            }
+            return connect(address, member.port());
+        }
+    }
+
+    static Socket connect(InetAddress address, int port) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.setTcpNoDelay(true);
+            socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MS);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /** Completes the TLS handshake of a caller whose first byte has been read. */
+    Socket secure(Socket caller) throws IOException {
+        if (tls == null) {
+            throw new SSLException("it speaks TLS, and this node has no cluster.tls.certificate");
+        }
+        return tls.accept(caller);
+    }
+}

@@ -1,0 +1,306 @@
+package io.epona.cluster;
+
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.ResyncException;
+import io.epona.broker.replica.ResyncReason;
+import io.epona.cluster.files.JournalScrub;
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogFiles;
+import io.epona.cluster.log.VoteFile;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a node's files with a verified copy of another node's. A node that has lost Raft state must not vote before it has all
+ * that it may have acknowledged:
+ *
+ * <ol>
+ *   <li>A message was committed by nodes 0 and 1. Node 2 was behind.
+ *   <li>Node 1 loses its disk and starts empty, and node 0 fails.
+ *   <li>Nodes 1 and 2 are a quorum. They elect one of them, and the message is gone.
+ * </ol>
+ *
+ * So it copies only while the others have a leader, and up to that leader's commit position. A node whose Raft state is intact
+ * needs no leader: any log that is as recent as its own will do. For one thread.
+ */
+final class Resync {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Resync.class);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_RETRY_DELAY_S = 60;
+    private static final NodeReport.Query DISK_USAGE = new NodeReport.Query(Long.MAX_VALUE, true);
+
+    private final NodeContext context;
+    private final NodeDirectory directory;
+    private final NodeCounters counters;
+    private final BooleanSupplier isClosed;
+    private final long heartbeatTimeoutNs;
+    private final long startNs = System.nanoTime();
+    private final Notice obstacle = new Notice();
+    private final Map<Integer, Integer> failuresBySource = new HashMap<>();
+    private long progressNs;
+    private boolean isInspected;
+    private volatile LogExtent ownLog;
+
+    /** A copy that is complete but damaged. */
+    private static final class DamagedCopyException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        DamagedCopyException(String message, Throwable cause) {
+            super("copy fails its verification: " + message, cause);
+        }
+    }
+
+    Resync(NodeContext context, BooleanSupplier isClosed) {
+        this.context = context;
+        this.isClosed = isClosed;
+        directory = context.directory();
+        counters = context.counters();
+        heartbeatTimeoutNs = TimeUnit.MILLISECONDS.toNanos(context.settings().heartbeatTimeoutMs());
+    }
+
+    /** Null unless the node has a Raft log without damage. Any thread. */
+    LogExtent ownLog() {
+        return ownLog;
+    }
+
+    private ResyncReason reason() {
+        return directory.resyncReason().orElse(ResyncReason.RAFT_STATE_LOST);
+    }
+
+    private void inspectOwnLog() throws IOException {
+        if (!isInspected && (reason().isRaftStateIntact() || reason() == ResyncReason.RESTORED)) {
+            try {
+                ownLog = new RaftLogFiles(context.settings().directory()).inspect();
+            } catch (ResyncException e) {
+                directory.requireResync(e);
+            }
+        }
+        isInspected = true;
+    }
+
+    /** Tries one source, if there is a safe one; returns whether the node may start. */
+    boolean attempt(List<NodeReport> others) throws IOException {
+        inspectOwnLog();
+        if (Peers.leader(others).isPresent()) {
+            // Until then the leader may still commit by an acknowledgement that this node has sent before it stopped.
+            await(startNs + heartbeatTimeoutNs);
+            return copyWithLeader(context.peers().poll(DISK_USAGE));
+        } else if (ownLog == null) {
+            return false;
+        } else if (reason() == ResyncReason.RESTORED) {
+            return settleRestored(others);
+        }
+        Optional<NodeReport> source = choose(others.stream()
+                .filter(other -> other.isParticipating() && other.log() != null)
+                .filter(other ->
+                        reason() == ResyncReason.JOURNAL_DAMAGED || other.log().isAsRecentAs(ownLog)));
+        return source.isPresent() && copy(source.get(), this::acceptIfRecent);
+    }
+
+    /** Followers before the leader, and those whose copies have failed last. */
+    private Optional<NodeReport> choose(Stream<NodeReport> sources) {
+        return sources.min(
+                Comparator.<NodeReport, Integer>comparing(other -> failuresBySource.getOrDefault(other.node(), 0))
+                        .thenComparing(other -> other.role() == Role.LEADER));
+    }
+
+    private boolean copyWithLeader(List<NodeReport> others) throws IOException {
+        long askedNs = System.nanoTime();
+        Optional<NodeReport> found = Peers.leader(others);
+        if (found.isEmpty()) {
+            return false;
+        }
+        NodeState leader = found.get().state();
+        // An earlier release reports no term as a follower, and gives no files as the leader.
+        Optional<NodeReport> source = choose(others.stream()
+                .filter(other -> other.log() == null
+                        ? other.role() == Role.FOLLOWER
+                        : other.role().isHealthy() && other.state().term() == leader.term()));
+        if (source.isEmpty() || !makeRoom(source.get(), askedNs, leader)) {
+            return false;
+        }
+        return copy(source.get(), copied -> {
+            if (copied.end() < leader.agreed() || copied.lastTerm() < leader.term()) {
+                throw new IOException("it is behind the leader: end=" + copied.end() + " committed=" + leader.agreed());
+            }
+            confirm(leader, askedNs);
+            // The node may have voted in this term or stood for the next, and does not know it any more.
+            accept(leader.term() + 1);
+        });
+    }
+
+    /** A leader that is cut off believes for a while that it still leads. */
+    private void confirm(NodeState leader, long askedNs) throws IOException {
+        await(askedNs + 2 * heartbeatTimeoutNs);
+        if (Peers.leader(context.peers().poll(NodeReport.Query.NONE))
+                .filter(later -> later.node() == leader.node() && later.state().term() == leader.term())
+                .isEmpty()) {
+            throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
+        }
+    }
+
+    /** The old files stay until the new ones are verified, unless only their removal makes room. */
+    private boolean makeRoom(NodeReport source, long askedNs, NodeState leader) throws IOException {
+        long needed = source.details().diskUsage() + context.settings().diskReserve();
+        long usable = directory.usableSpace();
+        if (usable >= needed) {
+            return true;
+        }
+        try {
+            if (reason() == ResyncReason.DIVERGED || usable + directory.diskUsage() < needed) {
+                throw new IOException("disk is too full: usable=" + usable + " needed=" + needed);
+            }
+            confirm(leader, askedNs);
+        } catch (IOException e) {
+            logObstacle(source, e);
+            return false;
+        }
+        ownLog = null;
+        directory.discard();
+        return true;
+    }
+
+    private void acceptIfRecent(LogExtent copied) throws IOException {
+        if (copied.isAsRecentAs(ownLog)) {
+            accept(VoteFile.NONE);
+        } else if (reason() == ResyncReason.JOURNAL_DAMAGED) {
+            // The node's own log has more, and brings the copied journal up to date.
+            directory.acceptJournal();
+        } else {
+            throw new IOException("it is behind this node: end=" + copied.end() + " ownEnd=" + ownLog.end());
+        }
+    }
+
+    /** Without a leader, and with the logs of all members at hand, the most recent one has all that is left. */
+    private boolean settleRestored(List<NodeReport> others) throws IOException {
+        if (others.size() < context.settings().members().size() - 1
+                || others.stream().anyMatch(other -> other.log() == null)) {
+            return false;
+        }
+        NodeReport best = others.stream()
+                .reduce((one, other) -> one.log().isAsRecentAs(other.log()) ? one : other)
+                .orElseThrow();
+        if (ownLog.isAsRecentAs(best.log())) {
+            LOGGER.warn("node starts from a copy of its directory, since no member has a more recent log");
+            VoteFile.raise(context.settings().directory(), ownLog.lastTerm() + 1);
+            directory.claim();
+            return true;
+        }
+        Optional<NodeReport> source = choose(others.stream()
+                .filter(other -> other.isParticipating() && other.log().isAsRecentAs(best.log())));
+        return source.isPresent()
+                && copy(source.get(), copied -> {
+                    if (!copied.isAsRecentAs(best.log())) {
+                        throw new IOException("its log is shorter than it has said: end=" + copied.end());
+                    }
+                    accept(copied.lastTerm() + 1);
+                });
+    }
+
+    private void accept(long leastVote) throws IOException {
+        long ownVote = ownLog == null
+                ? VoteFile.NONE
+                : VoteFile.read(context.settings().directory());
+        VoteFile.raise(directory.clusterDraft(), Math.max(leastVote, ownVote));
+        directory.acceptDraft();
+    }
+
+    /** Copies the journal from which a new cluster starts; returns whether that has succeeded. */
+    boolean copyOrigin(NodeReport origin) throws IOException {
+        return copy(origin, copied -> directory.acceptJournal());
+    }
+
+    @FunctionalInterface
+    private interface Acceptance {
+        /** @throws IOException to reject the copy */
+        void accept(LogExtent copied) throws IOException;
+    }
+
+    private boolean copy(NodeReport source, Acceptance acceptance) throws IOException {
+        ClusterMember member = context.settings().members().get(source.node());
+        long beganNs = System.nanoTime();
+        progressNs = beganNs;
+        counters.totalBytes.set(source.details().diskUsage());
+        LOGGER.info("resync begins: from={} bytes={}", source.node(), counters.totalBytes.get());
+        try (NodeCall call = context.peers().connect(member)) {
+            directory.createDraft();
+            long end = call.fetch(directory, this::onCopied);
+            acceptance.accept(verify(end));
+            counters.resyncs.incrementAndGet();
+            long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+            LOGGER.info("node has the files of another: from={} logPosition={} tookMs={}", source.node(), end, tookMs);
+            return true;
+        } catch (IOException e) {
+            logObstacle(source, e);
+            // Completes a replacement that has failed halfway, or deletes the draft.
+            directory.open();
+            int failures = failuresBySource.merge(source.node(), 1, Integer::sum);
+            if (e instanceof DamagedCopyException) {
+                requestScrub(member);
+                await(System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(MAX_RETRY_DELAY_S, 5L * (failures - 1))));
+            }
+            return false;
+        } finally {
+            counters.copiedBytes.set(0);
+            counters.totalBytes.set(0);
+        }
+    }
+
+    private void onCopied(int length) throws IOException {
+        if (isClosed.getAsBoolean()) {
+            throw new InterruptedIOException("node is stopping");
+        }
+        long copied = counters.copiedBytes.addAndGet(length);
+        if (System.nanoTime() - progressNs > PROGRESS_INTERVAL_NS) {
+            progressNs = System.nanoTime();
+            LOGGER.info("resync in progress: copiedBytes={} totalBytes={}", copied, counters.totalBytes.get());
+        }
+    }
+
+    private LogExtent verify(long expectedEnd) throws IOException {
+        try {
+            JournalScrub.run(directory.journalDraft(), length -> {});
+            LogExtent copied = new RaftLogFiles(directory.clusterDraft()).verify();
+            if (copied.end() != expectedEnd) {
+                throw new DamagedCopyException(
+                        "Raft log ends early: end=" + copied.end() + " expected=" + expectedEnd, null);
+            }
+            return copied;
+        } catch (ResyncException e) {
+            throw new DamagedCopyException(e.getMessage(), e);
+        }
+    }
+
+    private void requestScrub(ClusterMember member) {
+        try (NodeCall call = context.peers().connect(member)) {
+            call.ask(NodePort.ASK_SCRUB).read();
+        } catch (IOException e) {
+            LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
+        }
+    }
+
+    private void logObstacle(NodeReport source, IOException cause) {
+        if (!isClosed.getAsBoolean() && obstacle.isDue(source.node() + " " + cause.getMessage())) {
+            LOGGER.warn("resync fails, and is tried again: from={} cause={}", source.node(), cause.getMessage());
+        }
+    }
+
+    private void await(long deadlineNs) {
+        while (System.nanoTime() - deadlineNs < 0 && !isClosed.getAsBoolean()) {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.epona.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.net.NodeTls;
+import io.epona.cluster.net.UdpProbe;
+import io.epona.protocol.tls.TlsFiles;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mutual TLS and encrypted datagrams between real nodes. */
+@Tag("slow")
+class EncryptedClusterTest {
+    @TempDir
+    private Path directory;
+
+    /** A self-signed certificate with its key, in a store that also serves as the trusted authorities. */
+    private TlsFiles certificate(String name, String host) throws Exception {
+        Path store = directory.resolve(name + ".p12");
+        Path password = Files.writeString(directory.resolve("password"), "changeit\n");
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        List<String> command = new ArrayList<>(List.of(keytool, "-keystore", store.toString(), "-ext", "san=" + host));
+        command.addAll(List.of("-genkeypair -keyalg EC -storepass changeit -dname CN=node".split(" ")));
+        assertEquals(0, new ProcessBuilder(command).start().waitFor());
+        return new TlsFiles(store, null, password, store);
+    }
+
+    private static void restartOneByOne(LocalCluster cluster, NetworkSettings network) {
+        cluster.setNetwork(network);
+        for (int node = 0; node < 3; node++) {
+            cluster.stop(node);
+            cluster.start(node);
+            cluster.send("required=" + network.isTlsRequired());
+            cluster.awaitHealthy();
+        }
+    }
+
+    @Test
+    void shouldSwitchARunningClusterOverAndThenShutStrangersOut() throws Exception {
+        TlsFiles members = certificate("members", "ip:127.0.0.1");
+        try (LocalCluster cluster = new LocalCluster(directory)) {
+            cluster.start(0, 1, 2);
+            cluster.awaitHealthy();
+
+            restartOneByOne(cluster, new NetworkSettings(0, "", members, false));
+            restartOneByOne(cluster, new NetworkSettings(0, "", members, true));
+            cluster.stop(2);
+            NodeDirectory.delete(cluster.data(2));
+            cluster.start(2);
+
+            cluster.awaitHealthy();
+            assertEquals(6, cluster.browse().size());
+            assertTrue(cluster.view(0).members().stream().allMatch(ClusterView.Member::isEncrypted));
+            assertNoFilesFor(cluster, NetworkSettings.DEFAULT);
+            TlsFiles stranger = certificate("stranger", "ip:127.0.0.1");
+            assertNoFilesFor(
+                    cluster,
+                    new NetworkSettings(
+                            0,
+                            "",
+                            new TlsFiles(stranger.certificate(), null, members.passwordFile(), members.trust()),
+                            true));
+            assertDropsAPlainDatagram(cluster);
+        }
+    }
+
+    private static void assertNoFilesFor(LocalCluster cluster, NetworkSettings caller) {
+        cluster.setNetwork(caller);
+        NodeNetwork network = new NodeNetwork(cluster.settings(1));
+        assertThrows(IOException.class, () -> {
+            try (NodeCall call =
+                    new NodeCall(network.connect(cluster.settings(0).own()))) {
+                call.ask(NodePort.ASK_FILES).readInt();
+            }
+        });
+    }
+
+    private static void assertDropsAPlainDatagram(LocalCluster cluster) throws IOException {
+        long before = cluster.view(0).counters().droppedDatagrams();
+        InetSocketAddress consensus =
+                new InetSocketAddress("127.0.0.1", cluster.settings(0).own().port() + 1);
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.send(new DatagramPacket(new byte[64], 64, consensus));
+        }
+        cluster.await(() -> cluster.view(0).counters().droppedDatagrams() > before, "it is counted");
+        assertTrue(UdpProbe.reaches(consensus));
+    }
+
+    @Test
+    void shouldRejectATrustedCertificateThatIsForNoMember() throws Exception {
+        NodeTls tls = new NodeTls(certificate("application", "dns:application.example"), List.of("node0.example"));
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket caller = new Socket(server.getInetAddress(), server.getLocalPort());
+                Socket accepted = server.accept()) {
+            FutureTask<Socket> connecting = new FutureTask<>(() -> tls.connect(caller, "application.example"));
+            new Thread(connecting).start();
+            assertEquals(NodeTls.HANDSHAKE, accepted.getInputStream().read());
+
+            String refusal =
+                    assertThrows(SSLException.class, () -> tls.accept(accepted)).getMessage();
+
+            assertTrue(refusal.startsWith("certificate is for no host in cluster.members"), refusal);
+            assertEquals(caller.getPort(), connecting.get().getPort());
+        }
+    }
+}

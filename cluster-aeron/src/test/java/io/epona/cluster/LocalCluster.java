@@ -1,0 +1,235 @@
+package io.epona.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.BrokerNode;
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.testing.Ports;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Real nodes with brokers in this process, with the shortest Raft log. For one thread. */
+final class LocalCluster implements AutoCloseable {
+    static final int MIB = 1 << 20;
+
+    private static final int MAX_NODES = 5;
+    private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(90);
+
+    private final Path directory;
+    private final List<ClusterMember> addresses = FreeMembers.find(MAX_NODES);
+    private final int[] ports =
+            IntStream.range(0, MAX_NODES).map(node -> Ports.next()).toArray();
+    private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
+    private final AeronAgreement[] agreements = new AeronAgreement[MAX_NODES];
+    private int size = 3;
+    private long scrubRate;
+    private NetworkSettings network = NetworkSettings.DEFAULT;
+
+    LocalCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    /** For the nodes that start from now on, as are the next two. */
+    void setSize(int members) {
+        size = members;
+    }
+
+    void setNetwork(NetworkSettings settings) {
+        network = settings;
+    }
+
+    void setScrubRate(long bytesPerSecond) {
+        scrubRate = bytesPerSecond;
+    }
+
+    Path data(int node) {
+        return directory.resolve("node" + node);
+    }
+
+    ClusterSettings settings(int node) {
+        return new ClusterSettings(
+                node,
+                addresses.subList(0, size),
+                data(node).resolve("cluster"),
+                ClusterSettings.MIN_LOG_LENGTH,
+                1_000,
+                network);
+    }
+
+    void start(int... numbers) {
+        for (int node : numbers) {
+            BrokerBuilder broker = EponaBroker.builder()
+                    .dataDirectory(data(node))
+                    .port(ports[node])
+                    .resumeGraceMs(0)
+                    .scrubRate(scrubRate)
+                    .journal(journal -> journal.segmentLength(4 * MIB));
+            agreements[node] = new AeronAgreement(settings(node));
+            nodes[node] = BrokerNode.start(broker, agreements[node], serving -> {});
+        }
+    }
+
+    void stop(int... numbers) {
+        for (int node : numbers) {
+            nodes[node].close();
+            nodes[node] = null;
+        }
+    }
+
+    BrokerNode node(int node) {
+        return nodes[node];
+    }
+
+    AeronAgreement agreement(int node) {
+        return agreements[node];
+    }
+
+    ClusterView view(int node) {
+        return agreements[node].view().orElseThrow();
+    }
+
+    private IntStream running() {
+        return IntStream.range(0, MAX_NODES).filter(node -> nodes[node] != null);
+    }
+
+    /** Waits until all running nodes are healthy and have the same batches; returns the leader. */
+    int awaitHealthy() {
+        await(
+                () -> running().allMatch(node -> view(node).self().role().isHealthy())
+                        && running().anyMatch(node -> nodes[node].serving().isPresent() && isLeader(node))
+                        && running()
+                                        .mapToObj(node -> nodes[node].place())
+                                        .distinct()
+                                        .count()
+                                == 1,
+                "all are healthy");
+        return running().filter(this::isLeader).findFirst().orElseGet(this::awaitHealthy);
+    }
+
+    private boolean isLeader(int node) {
+        return view(node).self().role() == Role.LEADER;
+    }
+
+    void await(BooleanSupplier condition, String what) {
+        long startNs = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            assertTrue(
+                    System.nanoTime() - startNs < LIMIT_NS,
+                    () -> what + ": "
+                            + running()
+                                    .mapToObj(node -> view(node).self() + " " + nodes[node].failure())
+                                    .toList());
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    private String uri() {
+        return IntStream.range(0, size)
+                .mapToObj(node -> "127.0.0.1:" + ports[node])
+                .collect(Collectors.joining(",", "epona://", "?connectTimeoutMs=60000"));
+    }
+
+    void send(String... texts) {
+        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            for (String text : texts) {
+                context.createProducer().send(context.createQueue("kept"), text);
+            }
+        }
+    }
+
+    /** Sends so many mebibytes to a queue of their own, and consumes them unless they are to stay. */
+    void sendBulk(int mebibytes, boolean isToStay) {
+        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            JMSConsumer consumer = isToStay ? null : context.createConsumer(context.createQueue("bulk"));
+            for (int i = 0; i < mebibytes; i++) {
+                context.createProducer().send(context.createQueue("bulk"), new byte[MIB]);
+                assertTrue(isToStay || consumer.receive(TimeUnit.NANOSECONDS.toMillis(LIMIT_NS)) != null);
+            }
+        }
+    }
+
+    /** All that {@link #send} has sent, as the leader has it. */
+    List<String> browse() throws JMSException {
+        return browse(uri());
+    }
+
+    static List<String> browse(String uri) throws JMSException {
+        try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
+            List<String> texts = new ArrayList<>();
+            Enumeration<?> messages =
+                    context.createBrowser(context.createQueue("kept")).getEnumeration();
+            while (messages.hasMoreElements()) {
+                texts.add(((TextMessage) messages.nextElement()).getText());
+            }
+            return texts;
+        }
+    }
+
+    /** All that {@link #send} has sent, as a single broker finds it in a directory. */
+    static List<String> browseAlone(Path data) throws BrokerStartException, JMSException {
+        try (EponaBroker broker =
+                EponaBroker.builder().dataDirectory(data).port(0).start()) {
+            return browse(broker.uri());
+        }
+    }
+
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path each : all.toList()) {
+                Files.copy(each, to.resolve(from.relativize(each).toString()));
+            }
+        }
+    }
+
+    /** The file of a directory that has a text, and the offset of that text. */
+    record Spot(Path file, int offset) {
+        static Spot find(Path directory, String text) throws IOException {
+            try (Stream<Path> files = Files.list(directory)) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    int offset =
+                            Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+                    if (offset >= 0) {
+                        return new Spot(file, offset);
+                    }
+                }
+            }
+            throw new NoSuchFileException(directory + " has no " + text);
+        }
+
+        void flipBit() throws IOException {
+            try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+                open.seek(offset);
+                int value = open.read();
+                open.seek(offset);
+                open.write(value ^ 1);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        running().parallel().forEach(node -> nodes[node].close());
+    }
+}

@@ -1,0 +1,218 @@
+package io.epona.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.LocalCluster.Spot;
+import io.epona.cluster.files.NodeDirectory;
+import io.epona.jms.EponaConnectionFactory;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes whose files are damaged, outdated or foreign. */
+@Tag("slow")
+class ResyncTest {
+    @TempDir
+    private Path directory;
+
+    private LocalCluster cluster;
+    private int leader;
+    private int first;
+    private int second;
+
+    @BeforeEach
+    void startNodes() throws IOException {
+        cluster = new LocalCluster(directory);
+        cluster.start(0, 1, 2);
+        cluster.send("the-first");
+        cluster.await(
+                () -> IntStream.range(0, 3).allMatch(node -> cluster.view(node).clusterId() != 0), "cluster id");
+        leader = cluster.awaitHealthy();
+        first = (leader + 1) % 3;
+        second = (leader + 2) % 3;
+    }
+
+    @AfterEach
+    void stopNodes() {
+        cluster.close();
+    }
+
+    private long resyncs(int node) {
+        return cluster.view(node).counters().resyncs();
+    }
+
+    private List<String> stopAndBrowseAlone(int node) throws Exception {
+        cluster.stop(node);
+        assertEquals("", NodeDetachment.run(cluster.data(node)).problem());
+        return LocalCluster.browseAlone(cluster.data(node));
+    }
+
+    @Test
+    void shouldServeWithTwoNodesOfWhichOneIsBehindThePurgedLog() throws Exception {
+        cluster.stop(first);
+        cluster.sendBulk(90, false);
+        cluster.send("missed");
+        cluster.stop(second);
+
+        cluster.start(first);
+        cluster.send("last");
+
+        cluster.awaitHealthy();
+        assertEquals(1, resyncs(first));
+        assertEquals(List.of("the-first", "missed", "last"), stopAndBrowseAlone(first));
+    }
+
+    @Test
+    void shouldNotCopyDamageAndHaveItsSourceRepaired() throws Exception {
+        cluster.sendBulk(9, true);
+        cluster.awaitHealthy();
+        Spot.find(cluster.data(second).resolve("journal"), "the-first").flipBit();
+        cluster.stop(first);
+        NodeDirectory.delete(cluster.data(first));
+
+        cluster.start(first);
+
+        cluster.await(() -> resyncs(first) == 1 && resyncs(second) == 1, "both have resynced");
+        cluster.awaitHealthy();
+        assertEquals(List.of("the-first"), stopAndBrowseAlone(first));
+        assertEquals(List.of("the-first"), stopAndBrowseAlone(second));
+    }
+
+    @Test
+    void shouldFailOverFromADamagedMessageWithOnlyOneOtherNode() throws Exception {
+        cluster.stop(second);
+        cluster.sendBulk(20, true);
+        Spot.find(cluster.data(leader).resolve("journal"), "the-first").flipBit();
+
+        cluster.await(() -> isBrowsed(List.of("the-first")), "the intact copy is served");
+
+        assertEquals(1, resyncs(leader));
+    }
+
+    /** A browser fails when the leader changes. */
+    private boolean isBrowsed(List<String> expected) {
+        try {
+            return cluster.browse().equals(expected);
+        } catch (JMSException | JMSRuntimeException e) {
+            return false;
+        }
+    }
+
+    @Test
+    void shouldNotLetARestoredCopyVote() throws Exception {
+        cluster.stop(second, first);
+        LocalCluster.copy(cluster.data(first), directory.resolve("backup"));
+        cluster.start(first);
+        cluster.send("after the backup");
+        cluster.stop(leader, first);
+        NodeDirectory.delete(cluster.data(first));
+        Files.move(directory.resolve("backup"), cluster.data(first));
+
+        cluster.start(first, second);
+        cluster.await(() -> cluster.view(second).members().get(first).role() == Role.RESYNCING, "the copy waits");
+        cluster.start(leader);
+
+        cluster.awaitHealthy();
+        assertEquals(List.of("the-first", "after the backup"), cluster.browse());
+    }
+
+    @Test
+    void shouldStartFromCopiesOfAllDirectories() throws Exception {
+        cluster.stop(second);
+        cluster.send("second");
+        cluster.stop(leader, first);
+        for (int node = 0; node < 3; node++) {
+            Path moved = Files.move(cluster.data(node), directory.resolve("old" + node));
+            LocalCluster.copy(moved, cluster.data(node));
+        }
+
+        cluster.start(0, 1, 2);
+
+        cluster.awaitHealthy();
+        assertEquals(List.of("the-first", "second"), cluster.browse());
+    }
+
+    /** As when a virtual machine is rolled back, which no file shows. */
+    @Test
+    void shouldKeepCommittedDataThatTheQuorumHasForgotten() throws Exception {
+        cluster.stop(second, first);
+        LocalCluster.copy(cluster.data(first), directory.resolve("backup"));
+        cluster.start(first);
+        cluster.send("forgotten");
+        cluster.stop(leader, first);
+        NodeDirectory.delete(cluster.data(first));
+        Files.move(directory.resolve("backup"), cluster.data(first));
+        Files.delete(cluster.data(first).resolve("cluster/node"));
+        cluster.start(first, second);
+        cluster.send("later");
+
+        cluster.start(leader);
+
+        assertDiverged(leader, List.of("the-first", "forgotten"));
+        assertEquals(List.of("the-first", "later"), stopAndBrowseAlone(leader));
+    }
+
+    private void assertDiverged(int node, List<String> kept) throws Exception {
+        int other = (node + 1) % 3;
+        cluster.await(() -> cluster.view(other).members().get(node).alarm().contains("diverged-"), "alarm");
+        cluster.awaitHealthy();
+        Path files = Path.of(cluster.view(other).members().get(node).alarm());
+        NodeDirectory.delete(files.resolve("cluster"));
+        assertEquals(kept, LocalCluster.browseAlone(files));
+    }
+
+    @Test
+    void shouldRejectASingleBrokerAndDetectWhatOneHasWritten() throws Exception {
+        cluster.stop(first);
+        String refusal = assertThrows(BrokerStartException.class, () -> LocalCluster.browseAlone(cluster.data(first)))
+                .getMessage();
+        assertTrue(refusal.contains("epona cluster detach"), refusal);
+        Path hidden = Files.move(cluster.data(first).resolve("cluster"), directory.resolve("hidden"));
+        try (EponaBroker alone = EponaBroker.builder()
+                        .dataDirectory(cluster.data(first))
+                        .port(0)
+                        .start();
+                JMSContext context = new EponaConnectionFactory(alone.uri()).createContext()) {
+            context.createProducer().send(context.createQueue("kept"), "stray");
+        }
+        Files.move(hidden, cluster.data(first).resolve("cluster"));
+
+        cluster.start(first);
+        cluster.send("later");
+
+        assertDiverged(first, List.of("the-first", "stray"));
+        assertEquals(List.of("the-first", "later"), stopAndBrowseAlone(first));
+    }
+
+    @Test
+    void shouldStopANodeWithTheDirectoryOfAnotherCluster() throws Exception {
+        try (LocalCluster other = new LocalCluster(directory.resolve("other"))) {
+            other.start(0, 1, 2);
+            other.await(() -> other.view(first).clusterId() != 0, "cluster id");
+        }
+        cluster.stop(first);
+        NodeDirectory.delete(cluster.data(first));
+        Files.move(directory.resolve("other/node" + first), cluster.data(first));
+
+        cluster.start(first);
+
+        cluster.await(() -> cluster.node(first).failure().isPresent(), "it stops");
+        assertTrue(cluster.node(first).failure().orElseThrow().getMessage().contains("belongs to another cluster"));
+        assertEquals(List.of("the-first"), cluster.browse());
+    }
+}

@@ -1,0 +1,58 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.store.JournalSink;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.SegmentJournal;
+import java.nio.file.Path;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** The journal of a node that is not running, which takes batches without a broker. For one thread. */
+public final class OfflineReplica implements AutoCloseable {
+    private final Progress progress = new Progress(view -> {}, new LogMarks(Integer.MAX_VALUE));
+    private final SegmentJournal files;
+    private final Standby standby;
+
+    /** Locks the journal and reads all of it. */
+    public OfflineReplica(Path directory) throws JournalOpenException {
+        JournalConfig config = JournalConfig.builder(directory).build();
+        files = SegmentJournal.open(config, progress, new DurabilityListener() {
+            @Override
+            public void onDurable(long position) {
+                // Closing waits for the disk.
+            }
+
+            @Override
+            public void onFailed(Throwable cause) {
+                // The next write or the close throws.
+            }
+        });
+        standby = new Standby(
+                directory, files, view -> {}, progress, new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime));
+    }
+
+    public JournalHead head() {
+        return progress.head();
+    }
+
+    /**
+     * Appends a batch unless the journal has it.
+     *
+     * @throws ResyncException if it does not continue the journal
+     */
+    public void apply(Place place, DirectBuffer batch, int length, long logPosition) {
+        standby.onBatch(place, batch, 0, length, logPosition);
+    }
+
+    /** Makes all of the journal the initial state of a new cluster, whose terms and positions start at zero. */
+    public void restartHistory() {
+        progress.complete(new JournalSink(files), JournalHead.START);
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,21 @@
+package io.epona.broker.replica;
+
+/** A node cannot go on with its own files. */
+public final class ResyncException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final ResyncReason reason;
+
+    public ResyncException(ResyncReason reason, String message) {
+        this(reason, message, null);
+    }
+
+    public ResyncException(ResyncReason reason, String message, Throwable cause) {
+        super(message, cause);
+        this.reason = reason;
+    }
+
+    public ResyncReason reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,91 @@
+package io.epona.broker.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.SegmentJournal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower applies only batches that continue its journal. */
+class BatchChainTest {
+    private static final long CLUSTER = 77;
+    private static final int TYPE = 999;
+
+    @TempDir
+    private Path directory;
+
+    private static OutgoingBatch.Content batch(long clusterId, long previousHash, String... records) {
+        OutgoingBatch batch = new OutgoingBatch();
+        for (String text : records) {
+            batch.add(
+                    TYPE, BatchLink.SINCE_VERSION, true, wrap(text.getBytes(StandardCharsets.UTF_8)), 0, text.length());
+        }
+        return batch.take(0, Place.START, clusterId, previousHash);
+    }
+
+    private static NioBuffer wrap(byte[] bytes) {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(bytes);
+        return buffer;
+    }
+
+    /** Opens the journal for each batch, so that its head comes from the disk. */
+    private JournalHead apply(long sequence, OutgoingBatch.Content batch) throws JournalOpenException {
+        try (OfflineReplica replica = new OfflineReplica(directory)) {
+            replica.apply(new Place(0, sequence), wrap(batch.bytes()), batch.bytes().length, sequence);
+            return replica.head();
+        }
+    }
+
+    private ResyncReason rejection(long sequence, OutgoingBatch.Content batch) {
+        return assertThrows(ResyncException.class, () -> apply(sequence, batch)).reason();
+    }
+
+    @Test
+    void shouldRejectABatchOfAnotherHistoryOrCluster() throws Exception {
+        apply(1, batch(0, 0, "before the format is active"));
+        long hash = apply(2, batch(CLUSTER, 0, "a")).hash();
+
+        assertEquals(
+                ResyncReason.DIVERGED,
+                rejection(3, batch(CLUSTER, batch(CLUSTER, 0, "b").link().hash(), "c")));
+        assertEquals(ResyncReason.DIVERGED, rejection(3, batch(CLUSTER + 1, hash, "c")));
+        assertEquals(ResyncReason.DIVERGED, rejection(3, batch(0, 0, "c")));
+        assertEquals(CLUSTER, apply(3, batch(CLUSTER, hash, "c")).clusterId());
+    }
+
+    @Test
+    void shouldRejectADamagedBatch() {
+        OutgoingBatch.Content batch = batch(CLUSTER, 0, "a");
+        batch.bytes()[batch.bytes().length - 1] ^= 1;
+
+        assertEquals(ResyncReason.RAFT_STATE_LOST, rejection(1, batch));
+    }
+
+    @Test
+    void shouldTellATornBatchFromRecordsOfAnotherWriter() throws Exception {
+        long hash = apply(1, batch(CLUSTER, 0, "a")).hash();
+        DurabilityListener deaf = new DurabilityListener() {
+            @Override
+            public void onDurable(long position) {}
+
+            @Override
+            public void onFailed(Throwable cause) {}
+        };
+        try (SegmentJournal journal =
+                SegmentJournal.open(JournalConfig.builder(directory).build(), view -> {}, deaf)) {
+            journal.claim(TYPE, BatchLink.SINCE_VERSION, 1).putByte(journal.claimOffset(), (byte) 'b');
+            journal.commit(true);
+        }
+
+        assertEquals(ResyncReason.DIVERGED, rejection(2, batch(CLUSTER, hash, "x", "c")));
+        assertEquals(new Place(0, 2), apply(2, batch(CLUSTER, hash, "b", "c")).place());
+    }
+}

@@ -1,0 +1,72 @@
+package io.epona.server.cluster;
+
+import io.epona.cluster.NodeDetachment;
+import io.epona.server.LogConfigurator.LogLevel;
+import io.epona.server.shell.CommandException;
+import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.Verbose;
+import io.epona.server.shell.VersionLine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Converts a node's directory into that of a single broker. */
+@Command(
+        name = "detach",
+        sortOptions = false,
+        description = {
+            "Converts the directory of a stopped node into that of a single broker, with all that its Raft log holds.",
+            "Use it to go back to one broker, or to start a new cluster from the survivor of a lost majority.",
+            "Stop the old cluster for good first, or both would deliver the same messages."
+        },
+        versionProvider = VersionLine.class,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:converted",
+            "1:not converted; standard error says why",
+            "2:command line not understood",
+            "4:converted, but the Raft log is damaged, so the latest messages may be missing"
+        })
+final class ClusterDetachCommand implements Callable<Integer>, Verbose {
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--data", paramLabel = "DIR", required = true, description = "The node's data directory.")
+    private Path data;
+
+    @Mixin
+    private LogOptions log;
+
+    @Override
+    public boolean isVerbose() {
+        return log.isVerbose();
+    }
+
+    @Override
+    public Integer call() throws CommandException {
+        log.apply(LogLevel.WARN);
+        NodeDetachment.Result result;
+        try {
+            result = NodeDetachment.run(data);
+        } catch (IOException | IllegalStateException e) {
+            throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(
+                "detached: directory=" + data + " term=" + result.head().place().term() + " batch="
+                        + result.head().place().sequence() + " appliedFromRaftLog=" + result.appliedBatches());
+        out.println("the Raft log is no longer needed: " + result.raftLog());
+        if (!result.problem().isEmpty()) {
+            out.println("! the latest messages may be missing: " + result.problem());
+        }
+        out.flush();
+        return result.problem().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
+    }
+}
