@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Finds what is wrong with what a broker depends on, and says what to do.",
             "It looks at disk, clock, limits of the system, settings, journal and ports of this machine, and changes",
-            "nothing. The broker may run."
+            "nothing. The broker may run. For a node of a cluster it also tries the ports of the other members."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
@@ -129,6 +129,9 @@ public final class DoctorCommand implements Callable<Integer>, Verbose {
                         configuration.integer(ConfigKey.MAX_CONNECTIONS),
                         Runtime.getRuntime().maxMemory());
         new SettingsCheck(configuration, examination).run(broker.isPresent(), now);
+        if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
+            new ClusterCheck(Path.of("/"), examination).run(configuration, now);
+        }
     }
 
     private void examine(Path journal, Instant now) {

@@ -1,0 +1,114 @@
+package io.epona.server.doctor;
+
+import io.epona.cluster.ClusterMember;
+import io.epona.cluster.ClusterSettings;
+import io.epona.cluster.NetworkSettings;
+import io.epona.cluster.net.UdpProbe;
+import io.epona.protocol.tls.ServerTls;
+import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.tls.TlsFiles;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.Configuration;
+import io.epona.server.config.ConfiguredNode;
+import io.epona.server.shell.ErrorLine;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Looks at what a node needs to reach the other members: their ports, its certificate, and the limits of socket buffers. */
+final class ClusterCheck {
+    private static final String CLUSTER = "cluster";
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
+    private static final int FEW_DAYS = 14;
+
+    /** A follower receives the log on these, through sockets that cannot echo a probe. */
+    private static final Set<Integer> SILENT_OFFSETS = Set.of(2, 3);
+
+    private final Path root;
+    private final Examination examination;
+
+    /** @param root of the system's files */
+    ClusterCheck(Path root, Examination examination) {
+        this.root = root;
+        this.examination = examination;
+    }
+
+    void run(Configuration configuration, Instant now) throws IOException {
+        try {
+            List<ClusterMember> members = ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS));
+            checkCertificate(ConfiguredNode.network(configuration).tls(), now);
+            int own = configuration.has(ConfigKey.CLUSTER_NODE) ? configuration.integer(ConfigKey.CLUSTER_NODE) : -1;
+            for (int node = 0; node < members.size(); node++) {
+                if (node != own) {
+                    checkPorts(node, members.get(node));
+                }
+            }
+        } catch (IllegalArgumentException | TlsException e) {
+            examination.add(CLUSTER, "settings cannot be used: " + ErrorLine.cause(e), "correct them");
+        }
+        checkBuffer("rmem_max");
+        checkBuffer("wmem_max");
+    }
+
+    private void checkCertificate(TlsFiles files, Instant now) throws TlsException {
+        examination.note("clusterEncrypted", files != null);
+        if (files != null) {
+            ServerTls tls = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED);
+            tls.context();
+            long days = Duration.between(now, tls.validUntil()).toDays();
+            if (days < FEW_DAYS) {
+                examination.add(
+                        CLUSTER,
+                        "certificate expires soon: daysLeft=" + days + " file=" + files.certificate(),
+                        "renew it: the node takes the new file by itself");
+            }
+        }
+    }
+
+    private void checkPorts(int node, ClusterMember member) {
+        String who = "node " + node + " ";
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
+            List<Integer> blocked = new ArrayList<>();
+            for (int offset = 0; offset < ClusterMember.PORTS; offset++) {
+                InetSocketAddress address = new InetSocketAddress(socket.getInetAddress(), member.port() + offset);
+                if (!SILENT_OFFSETS.contains(offset) && !UdpProbe.reaches(address)) {
+                    blocked.add(address.getPort());
+                }
+            }
+            if (!blocked.isEmpty()) {
+                examination.add(
+                        CLUSTER,
+                        who + "does not answer over UDP: host=" + member.host() + " ports=" + blocked,
+                        "open UDP " + member.port() + " to " + (member.port() + ClusterMember.PORTS - 1)
+                                + " between the nodes; a node of an earlier release never answers");
+            }
+        } catch (IOException e) {
+            examination.add(
+                    CLUSTER,
+                    who + "cannot be reached: host=" + member.host() + " port=" + member.port() + " cause=" + e,
+                    "start it, or open that TCP port between the nodes");
+        }
+    }
+
+    private void checkBuffer(String name) throws IOException {
+        Path file = root.resolve("proc/sys/net/core/" + name);
+        if (!Files.isReadable(file)) {
+            return;
+        }
+        long limit = Long.parseLong(Files.readAllLines(file).get(0).strip());
+        if (limit < NetworkSettings.SOCKET_BUFFER_LENGTH) {
+            examination.add(
+                    CLUSTER,
+                    "socket buffers are too small, so datagrams get lost under load: " + name + "=" + limit,
+                    "sysctl -w net.core." + name + "=" + NetworkSettings.SOCKET_BUFFER_LENGTH);
+        }
+    }
+}
