@@ -227,7 +227,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The tests that always run, for long: 2,000 kills, the whole XA crash matrix, and a backlog of ten million messages (11 GB on disk). -->
+        <!-- The tests that always run, for long: 2,000 kills, an hour of cluster faults, the whole XA crash matrix, and a backlog of ten million messages (11 GB on disk). -->
         <profile>
             <id>soak</id>
             <properties>
@@ -240,6 +240,7 @@
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
                             <systemPropertyVariables>
+                                <epona.faultMinutes>60</epona.faultMinutes>
                                 <epona.killRounds>1000</epona.killRounds>
                                 <epona.largeKillRounds>500</epona.largeKillRounds>
                                 <epona.largeSteps>50000</epona.largeSteps>

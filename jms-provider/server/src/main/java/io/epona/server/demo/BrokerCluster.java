@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,32 +27,15 @@ final class BrokerCluster implements Victim {
     private long killedAtNs;
 
     /**
-     * Where a node runs.
-     *
-     * @param host at which other nodes reach it
-     * @param clientHost at which clients do
-     * @param prefix what a command begins with that is to run there
-     */
-    record Machine(String host, String clientHost, List<String> prefix) {
-        private static final Machine THIS = new Machine("localhost", "localhost", List.of());
-    }
-
-    /**
      * Three nodes on this machine.
      *
      * @param options further options of all nodes
      * @param flags further options of their JVMs
      */
     BrokerCluster(String mainClass, Path directory, List<String> options, List<String> flags) throws IOException {
-        this(mainClass, directory, options, flags, Collections.nCopies(NODES, Machine.THIS));
-    }
-
-    /** @param machines one for each node */
-    BrokerCluster(String mainClass, Path directory, List<String> options, List<String> flags, List<Machine> machines)
-            throws IOException {
         int port = FreePort.findRow(NODES * ClusterMember.PORTS);
         for (int node = 0; node < NODES; node++) {
-            members.add(new ClusterMember(machines.get(node).host(), port + node * ClusterMember.PORTS));
+            members.add(new ClusterMember("localhost", port + node * ClusterMember.PORTS));
         }
         String list = members.stream()
                 .map(member -> member.host() + ":" + member.port())
@@ -67,12 +49,10 @@ final class BrokerCluster implements Victim {
                     FreePort.find(),
                     all,
                     Stream.concat(AeronAgreement.JVM_FLAGS.stream(), flags.stream())
-                            .toList(),
-                    machines.get(node).prefix()));
+                            .toList()));
         }
         uri = IntStream.range(0, NODES)
-                .mapToObj(node -> machines.get(node).clientHost() + ":"
-                        + launches.get(node).port())
+                .mapToObj(node -> "localhost:" + launches.get(node).port())
                 .collect(Collectors.joining(",", "epona://", ""));
     }
 

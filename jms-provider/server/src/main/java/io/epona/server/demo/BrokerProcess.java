@@ -40,12 +40,10 @@ final class BrokerProcess implements AutoCloseable {
      * @param port its port; 0: any free one
      * @param options further options of the command
      * @param flags further options of the JVM, which override those of this one
-     * @param prefix what the command line begins with
      */
-    record Launch(
-            String mainClass, Path directory, int port, List<String> options, List<String> flags, List<String> prefix) {
+    record Launch(String mainClass, Path directory, int port, List<String> options, List<String> flags) {
         Launch(String mainClass, Path directory, int port, List<String> options) {
-            this(mainClass, directory, port, options, List.of(), List.of());
+            this(mainClass, directory, port, options, List.of());
         }
     }
 
@@ -60,7 +58,6 @@ final class BrokerProcess implements AutoCloseable {
         command.addAll(List.of(launch.mainClass(), "run", "--until-stdin-ends", "--log-level", "warn"));
         command.addAll(List.of("--data", launch.directory().toString(), "--port", Integer.toString(launch.port())));
         command.addAll(launch.options());
-        command.addAll(0, launch.prefix());
         BrokerProcess broker = new BrokerProcess(
                 new ProcessBuilder(command).redirectErrorStream(true).start());
         Thread reader = new Thread(broker::readOutput, "broker-output");

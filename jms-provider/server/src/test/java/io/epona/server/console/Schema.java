@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Compares JSON with the schemas that the description of the interface uses. */
-final class Schema {
+public final class Schema {
     private final Map<?, ?> document;
 
     /** @param document the whole description, in which schemas refer to one another */
@@ -19,7 +19,7 @@ final class Schema {
     }
 
     /** Maps, lists, text, numbers, truth values and null. */
-    static Object parse(String json) throws IOException {
+    public static Object parse(String json) throws IOException {
         try (JsonParser parser = new JsonFactory().createParser(json)) {
             parser.nextToken();
             return value(parser);

@@ -65,8 +65,7 @@ class CutOffSystemTest {
                 directory.resolve("data"),
                 Ports.next(),
                 List.of("--config", config.toString()),
-                QuickJvm.options(),
-                List.of());
+                QuickJvm.options());
         broker = BrokerProcess.start(launch).awaitReady();
         Crew crew = new Crew(ledger);
         for (int i = 0; i < CONSUMERS; i++) {

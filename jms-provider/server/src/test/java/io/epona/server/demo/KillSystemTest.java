@@ -60,7 +60,7 @@ class KillSystemTest {
             throws IOException, InterruptedException, JMSException {
         reporter.publishEntry("seed", Long.toString(seed));
         launch = new BrokerProcess.Launch(
-                EponaCli.class.getName(), directory, Ports.next(), SMALL_SEGMENTS, QuickJvm.options(), List.of());
+                EponaCli.class.getName(), directory, Ports.next(), SMALL_SEGMENTS, QuickJvm.options());
         broker = BrokerProcess.start(launch).awaitReady();
         DurableListener.subscribe(newLoad(0), NEWS);
         for (int round = 0; round < ROUNDS; round++) {

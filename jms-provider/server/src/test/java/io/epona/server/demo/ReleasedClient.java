@@ -7,32 +7,38 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/**
- * The client as it was when protocol 7 was released: its own classes, built from commit 315fe54, and for all others those that
- * tests have.
- */
-final class ReleasedClient extends URLClassLoader {
+/** The client of a past release: its own classes, and for all others those that tests have. */
+public final class ReleasedClient extends URLClassLoader {
     private static final String CLASSES = "client-of-protocol-7.jar.gz";
     private static final String OWN = "io.epona.";
 
-    /** @param directory where its classes are unpacked */
-    ReleasedClient(Path directory) throws IOException {
-        super(
-                new URL[] {unpack(directory.resolve("client.jar")).toUri().toURL()},
-                ReleasedClient.class.getClassLoader());
+    /** @param jars of the release */
+    public ReleasedClient(List<Path> jars) throws IOException {
+        super(new URL[0], ReleasedClient.class.getClassLoader());
+        for (Path jar : jars) {
+            addURL(jar.toUri().toURL());
+        }
     }
 
-    private static Path unpack(Path jar) throws IOException {
+    /**
+     * The client of protocol 7, built from commit 315fe54.
+     *
+     * @param directory where its classes are unpacked
+     */
+    public static ReleasedClient first(Path directory) throws IOException {
+        Path jar = directory.resolve("client.jar");
         try (InputStream packed = ReleasedClient.class.getResourceAsStream(CLASSES);
                 InputStream classes = new GZIPInputStream(packed)) {
-            Files.copy(classes, jar);
+            Files.copy(classes, jar, StandardCopyOption.REPLACE_EXISTING);
         }
-        return jar;
+        return new ReleasedClient(List.of(jar));
     }
 
-    ConnectionFactory factory(String uri) throws ReflectiveOperationException {
+    public ConnectionFactory factory(String uri) throws ReflectiveOperationException {
         return (ConnectionFactory) loadClass("io.epona.jms.EponaConnectionFactory")
                 .getConstructor(String.class)
                 .newInstance(uri);

@@ -126,6 +126,9 @@ final class JmsAdmin implements AdminDriver {
     public Map<Address, DestinationState> destinations() {
         Map<Address, DestinationState> states = new HashMap<>();
         for (DestinationInfo info : JmsCall.get(() -> admin.destinations(""))) {
+            if (info.name().startsWith(ModelBroker.FOREIGN_PREFIX)) {
+                continue;
+            }
             states.put(
                     new Address(info.name(), !info.isQueue()),
                     new DestinationState(info.messages(), info.inFlight(), info.delayed(), info.properties()));

@@ -11,7 +11,9 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -20,21 +22,23 @@ import javax.transaction.xa.XAResource;
 final class JmsApplication implements AutoCloseable {
     private static final int FORMAT_ID = 7;
 
-    final FrameProxy proxy;
     final XAConnection connection;
     /** What reports call its connection. */
     final String name;
 
+    private final List<FrameProxy> proxies = new ArrayList<>();
     private final Map<SessionId.Mode, Session> sessions = new EnumMap<>(SessionId.Mode.class);
     private final XAResource resource;
     private int branchCount;
     private boolean isInBranch;
 
-    JmsApplication(int brokerPort, String name, String clientId) throws JMSException, IOException {
+    JmsApplication(List<Integer> brokerPorts, String name, String clientId) throws JMSException, IOException {
         this.name = name;
-        proxy = new FrameProxy(brokerPort);
-        connection = new EponaXAConnectionFactory(
-                        proxy.uri() + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name)
+        for (int port : brokerPorts) {
+            proxies.add(new FrameProxy(port));
+        }
+        String uri = ModelBroker.uri(proxies.stream().map(FrameProxy::port).toList());
+        connection = new EponaXAConnectionFactory(uri + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name)
                 .createXAConnection();
         if (!clientId.isEmpty()) {
             connection.setClientID(clientId);
@@ -87,10 +91,18 @@ final class JmsApplication implements AutoCloseable {
         connection.createSession().close();
     }
 
+    void dropSocket() {
+        proxies.forEach(FrameProxy::cut);
+    }
+
     @Override
     public void close() throws JMSException, IOException {
-        try (proxy) {
+        try {
             connection.close();
+        } finally {
+            for (FrameProxy proxy : proxies) {
+                proxy.close();
+            }
         }
     }
 }

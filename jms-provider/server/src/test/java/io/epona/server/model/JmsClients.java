@@ -35,7 +35,7 @@ import javax.transaction.xa.XAResource;
 
 /** What applications do, through the JMS API. */
 final class JmsClients implements ClientDriver {
-    private final ProcessBroker broker;
+    private final ModelBroker broker;
     private final JmsMessages messages;
     private final ModelClock clock;
     private final JmsApplication[] applications = new JmsApplication[SessionId.CLIENTS];
@@ -51,17 +51,17 @@ final class JmsClients implements ClientDriver {
 
     private record Open(SessionId session, MessageConsumer consumer) {}
 
-    JmsClients(ProcessBroker broker, JmsMessages messages, ModelClock clock) {
+    JmsClients(ModelBroker broker, JmsMessages messages, ModelClock clock) {
         this.broker = broker;
         this.messages = messages;
         this.clock = clock;
-        operator = JmsCall.get(() -> new JmsApplication(broker.port(), "operator", ""));
+        operator = JmsCall.get(() -> new JmsApplication(broker.ports(), "operator", ""));
         IntStream.range(0, SessionId.CLIENTS).forEach(this::start);
     }
 
     private void start(int client) {
         applications[client] = JmsCall.get(
-                () -> new JmsApplication(broker.port(), "app" + ++applicationCount, SessionId.clientId(client)));
+                () -> new JmsApplication(broker.ports(), "app" + ++applicationCount, SessionId.clientId(client)));
     }
 
     JmsApplication application(int client) {

@@ -10,10 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 
 /** A broker process with small segments. Its data is verified each time that it has ended. */
-final class ProcessBroker implements AutoCloseable {
+final class ProcessBroker implements ModelBroker {
     private static final int SEGMENT_LENGTH = 64 * 1024;
+
+    /** A start takes a second, so most chances to crash are passed up. */
+    private static final int CRASH_ONE_IN = 10;
 
     private final Path data;
     private final Path config;
@@ -43,15 +47,18 @@ final class ProcessBroker implements AutoCloseable {
         });
     }
 
-    int port() {
-        return port;
+    @Override
+    public List<Integer> ports() {
+        return List.of(port);
     }
 
-    String uri() {
-        return "epona://127.0.0.1:" + port;
+    @Override
+    public boolean takesCrash(Random random) {
+        return random.nextInt(CRASH_ONE_IN) == 0;
     }
 
-    void restart(boolean isGraceful) {
+    @Override
+    public void restart(boolean isGraceful) {
         if (isGraceful) {
             JmsCall.run(process::terminate);
         }

@@ -19,10 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs the model's operations through the real client against a broker process, which is killed now and then. */
-final class ProcessDriver implements Driver, FaultDriver {
+/** Runs the model's operations through the real client against broker processes, which fail now and then. */
+public final class ProcessDriver implements Driver, FaultDriver {
     /** All that needs neither control of the broker's clock and disk, nor of single frames. */
-    static final Set<Feature> FEATURES = EnumSet.complementOf(EnumSet.of(
+    public static final Set<Feature> FEATURES = EnumSet.complementOf(EnumSet.of(
             Feature.VIRTUAL_TIME,
             Feature.CLOCK_JUMPS,
             Feature.REDELIVERY_DELAYS,
@@ -37,15 +37,12 @@ final class ProcessDriver implements Driver, FaultDriver {
             Feature.FAN_OUT,
             Feature.MAXIMUM_BODIES));
 
-    /** A start takes a second, so most chances to crash are passed up. */
-    private static final int CRASH_ONE_IN = 10;
-
     private static final int MAX_CRASH_DELAY_US = 3_000;
     private static final int SPARE_SEGMENTS = 12;
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final ProcessBroker broker;
+    private final ModelBroker broker;
     private final ModelClock clock;
     private final EponaAdmin connection;
     private final JmsClients clients;
@@ -55,7 +52,12 @@ final class ProcessDriver implements Driver, FaultDriver {
     private CompletableFuture<Void> crash;
 
     ProcessDriver(BrokerSetup setup, Path parent) {
-        broker = new ProcessBroker(setup, JmsCall.get(() -> Files.createTempDirectory(parent, "run")));
+        this(new ProcessBroker(setup, JmsCall.get(() -> Files.createTempDirectory(parent, "run"))));
+    }
+
+    /** @param broker is closed with this driver */
+    public ProcessDriver(ModelBroker broker) {
+        this.broker = broker;
         clock = new ModelClock();
         JmsMessages messages = new JmsMessages();
         connection = JmsCall.get(() -> EponaAdmin.connect(broker.uri()));
@@ -114,7 +116,7 @@ final class ProcessDriver implements Driver, FaultDriver {
 
     @Override
     public void armCrash() {
-        if (random.nextInt(CRASH_ONE_IN) == 0) {
+        if (broker.takesCrash(random)) {
             long delayNs = TimeUnit.MICROSECONDS.toNanos(random.nextInt(MAX_CRASH_DELAY_US));
             crash = CompletableFuture.runAsync(() -> {
                 LockSupport.parkNanos(delayNs);
@@ -148,7 +150,7 @@ final class ProcessDriver implements Driver, FaultDriver {
     @Override
     public void dropSocket(int client) {
         JmsApplication application = clients.application(client);
-        application.proxy.cut();
+        application.dropSocket();
         JmsCall.run(application::roundTrip);
     }
 

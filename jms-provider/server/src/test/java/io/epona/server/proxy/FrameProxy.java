@@ -51,8 +51,12 @@ public final class FrameProxy implements AutoCloseable {
         thread.start();
     }
 
+    public int port() {
+        return server.getLocalPort();
+    }
+
     public String uri() {
-        return "epona://127.0.0.1:" + server.getLocalPort();
+        return "epona://127.0.0.1:" + port();
     }
 
     /** Where connections lead from now on. */
