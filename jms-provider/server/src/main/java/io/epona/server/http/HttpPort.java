@@ -216,6 +216,21 @@ public final class HttpPort implements AutoCloseable {
         // Connections to the broker of an earlier term have failed for good.
         logins.clear();
         local.onStarted(broker);
+        if (local.isClustered()) {
+            Thread watch = new Thread(() -> disconnectAfter(broker), "epona-http-term");
+            watch.setDaemon(true);
+            watch.start();
+        }
+    }
+
+    /** Otherwise each cached connection would try to resume on a deposed leader, and log its failure. */
+    private void disconnectAfter(EponaBroker broker) {
+        try {
+            broker.awaitEnd();
+            logins.clear();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** The process is this node of a cluster. */

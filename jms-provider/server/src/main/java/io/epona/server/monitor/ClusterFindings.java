@@ -15,11 +15,12 @@ public final class ClusterFindings {
         List<Finding> findings = new ArrayList<>();
         for (Member member : view.members()) {
             if (!member.alarm().isEmpty()) {
-                findings.add(new Finding(
-                        subject(member),
-                        "has diverged (critical), it keeps committed data that the quorum lacks: directory="
-                                + member.alarm(),
-                        "do not delete that directory before you have recovered its messages: epona journal export"));
+                findings.add(
+                        new Finding(
+                                subject(member),
+                                "has diverged (critical), it keeps committed data that the quorum lacks: directory="
+                                        + member.alarm(),
+                                "recover its messages with epona journal export; the alarm ends when the diverged-* directory is removed"));
             }
         }
         if (!view.hasQuorum()) {
