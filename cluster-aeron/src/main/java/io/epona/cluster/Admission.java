@@ -42,7 +42,7 @@ final class Admission {
     private volatile boolean isResyncing;
     private volatile boolean isOrigin;
 
-    Admission(NodeContext context, BooleanSupplier isClosed) {
+    Admission(NodeContext context, BooleanSupplier isClosed) throws IOException {
         this.context = context;
         this.isClosed = isClosed;
         settings = context.settings();
@@ -50,6 +50,8 @@ final class Admission {
         peers = context.peers();
         resync = new Resync(context, isClosed);
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
+        // Before the others can ask, or they would start a new cluster without this journal.
+        journalId = directory.isMember() ? HeldFile.NO_JOURNAL : HeldFile.journalId(directory.journal());
     }
 
     /**
@@ -83,7 +85,6 @@ final class Admission {
     /** Blocks until the node may start. */
     void run() throws IOException {
         boolean isMember = directory.isMember();
-        journalId = isMember ? HeldFile.NO_JOURNAL : HeldFile.journalId(directory.journal());
         while (!isClosed.getAsBoolean()) {
             List<NodeReport> others = peers.poll(NodeReport.Query.NONE);
             boolean isNewCluster = !isMember

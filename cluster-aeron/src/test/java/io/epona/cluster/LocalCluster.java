@@ -44,14 +44,13 @@ final class LocalCluster implements AutoCloseable {
     private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
     private final AeronAgreement[] agreements = new AeronAgreement[MAX_NODES];
     private int size = 3;
-    private long scrubRate;
     private NetworkSettings network = NetworkSettings.DEFAULT;
 
     LocalCluster(Path directory) {
         this.directory = directory;
     }
 
-    /** For the nodes that start from now on, as are the next two. */
+    /** For the nodes that start from now on, as is the next. */
     void setSize(int members) {
         size = members;
     }
@@ -60,8 +59,9 @@ final class LocalCluster implements AutoCloseable {
         network = settings;
     }
 
-    void setScrubRate(long bytesPerSecond) {
-        scrubRate = bytesPerSecond;
+    /** Gives a member other ports, for the nodes that start from now on. */
+    void moveMember(int node) {
+        addresses.set(node, FreeMembers.find(1).get(0));
     }
 
     Path data(int node) {
@@ -84,7 +84,7 @@ final class LocalCluster implements AutoCloseable {
                     .dataDirectory(data(node))
                     .port(ports[node])
                     .resumeGraceMs(0)
-                    .scrubRate(scrubRate)
+                    .scrubRate(0)
                     .journal(journal -> journal.segmentLength(4 * MIB));
             agreements[node] = new AeronAgreement(settings(node));
             nodes[node] = BrokerNode.start(broker, agreements[node], serving -> {});

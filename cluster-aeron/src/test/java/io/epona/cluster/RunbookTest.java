@@ -57,6 +57,20 @@ class RunbookTest {
     }
 
     @Test
+    void shouldMoveANodeToAnotherAddress() throws Exception {
+        cluster.stop(0, 1, 2);
+        NodeDirectory.delete(cluster.data(2));
+        cluster.moveMember(2);
+
+        cluster.start(0, 1, 2);
+        cluster.awaitHealthy();
+        cluster.stop(0);
+        cluster.send("2");
+
+        assertEquals(List.of("1", "2"), cluster.browse());
+    }
+
+    @Test
     void shouldRecoverFromALostMajorityWithWhatOnlyTheRaftLogHas() throws Exception {
         int survivor = (leader + 1) % 3;
         Path journal = cluster.data(survivor).resolve("journal");

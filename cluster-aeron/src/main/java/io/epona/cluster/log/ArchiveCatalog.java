@@ -2,6 +2,7 @@ package io.epona.cluster.log;
 
 import io.aeron.archive.ArchiveMarkFile;
 import io.aeron.archive.codecs.CatalogHeaderDecoder;
+import io.aeron.archive.codecs.CatalogHeaderEncoder;
 import io.aeron.archive.codecs.RecordingDescriptorDecoder;
 import io.aeron.archive.codecs.RecordingDescriptorEncoder;
 import io.aeron.archive.codecs.RecordingDescriptorHeaderDecoder;
@@ -11,6 +12,7 @@ import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
 import io.epona.journal.disk.DirectoryEntries;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.agrona.SemanticVersion;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -34,8 +37,10 @@ final class ArchiveCatalog {
     private final byte[] bytes;
     private final Map<Long, Recording> recordings = new LinkedHashMap<>();
     private final Map<Long, Integer> offsets = new HashMap<>();
+    private int end = CatalogHeaderDecoder.BLOCK_LENGTH;
+    private long nextId;
 
-    /** @throws ResyncException if its structure is damaged */
+    /** @throws ResyncException if its header is damaged */
     ArchiveCatalog(Path archive) throws IOException {
         this.archive = archive;
         Path file = archive.resolve(FILE_NAME);
@@ -45,36 +50,38 @@ final class ArchiveCatalog {
         }
     }
 
+    /** Stops at the first entry that makes no sense: a power loss may have torn it, and nothing needs it then. */
     private void parse() {
-        require(bytes.length >= CatalogHeaderDecoder.BLOCK_LENGTH, 0);
-        UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        CatalogHeaderDecoder catalog = new CatalogHeaderDecoder().wrap(buffer, 0, CatalogHeaderDecoder.BLOCK_LENGTH, 0);
-        require(SemanticVersion.major(catalog.version()) == ArchiveMarkFile.MAJOR_VERSION, 0);
-        require(catalog.alignment() == ALIGNMENT, 0);
-        long nextId = 0;
-        int offset = CatalogHeaderDecoder.BLOCK_LENGTH;
-        while (offset + HEADER_LENGTH <= bytes.length && header(offset).length() != 0) {
-            int length = header(offset).length();
-            require(length >= RecordingDescriptorDecoder.BLOCK_LENGTH, offset);
-            require(
-                    length <= bytes.length - offset - HEADER_LENGTH && (HEADER_LENGTH + length) % ALIGNMENT == 0,
-                    offset);
-            Recording recording = read(offset);
-            require(recording.id() == nextId++, offset);
-            if (header(offset).stateRaw() == RecordingState.VALID.value()) {
-                recordings.put(recording.id(), recording);
-                offsets.put(recording.id(), offset);
-            }
-            offset += HEADER_LENGTH + length;
+        if (bytes.length < CatalogHeaderDecoder.BLOCK_LENGTH
+                || SemanticVersion.major(catalogHeader().version()) != ArchiveMarkFile.MAJOR_VERSION
+                || catalogHeader().alignment() != ALIGNMENT) {
+            throw new ResyncException(ResyncReason.RAFT_STATE_LOST, "catalog is damaged: file=" + FILE_NAME);
         }
-        require(catalog.nextRecordingId() == nextId, 0);
+        while (isEntryAt(end)) {
+            Recording recording = read(end);
+            if (header(end).stateRaw() == RecordingState.VALID.value()) {
+                recordings.put(recording.id(), recording);
+                offsets.put(recording.id(), end);
+            }
+            nextId = recording.id() + 1;
+            end += HEADER_LENGTH + header(end).length();
+        }
     }
 
-    private static void require(boolean isSound, int offset) {
-        if (!isSound) {
-            throw new ResyncException(
-                    ResyncReason.RAFT_STATE_LOST, "catalog is damaged: file=" + FILE_NAME + " offset=" + offset);
+    private boolean isEntryAt(int offset) {
+        int room = bytes.length - offset - HEADER_LENGTH;
+        int length = room < 0 ? 0 : header(offset).length();
+        if (length < RecordingDescriptorDecoder.BLOCK_LENGTH
+                || length > room
+                || (HEADER_LENGTH + length) % ALIGNMENT != 0) {
+            return false;
         }
+        Recording recording = read(offset);
+        return recording.id() == nextId || recording.id() > nextId && recording.isIntact();
+    }
+
+    private CatalogHeaderDecoder catalogHeader() {
+        return new CatalogHeaderDecoder().wrap(new UnsafeBuffer(bytes), 0, CatalogHeaderDecoder.BLOCK_LENGTH, 0);
     }
 
     private RecordingDescriptorHeaderDecoder header(int offset) {
@@ -126,16 +133,45 @@ final class ArchiveCatalog {
         return recordings.values();
     }
 
-    /** Records where an open recording ends, so that Aeron does not look for that itself. */
-    void close(Recording recording, long stop) throws IOException {
-        int offset = offsets.get(recording.id());
-        byte[] entry = entry(offset);
-        encoder(entry).stopPosition(stop);
-        System.arraycopy(entry, 0, bytes, offset + HEADER_LENGTH, entry.length);
-        new RecordingDescriptorHeaderEncoder()
-                .wrap(new UnsafeBuffer(bytes), offset)
-                .checksum(checksum(entry));
-        Path draft = Files.write(archive.resolve(FILE_NAME + ".tmp"), bytes);
-        new DirectoryEntries().replace(draft, archive.resolve(FILE_NAME));
+    /**
+     * Records where the open recordings end, so that Aeron does not look for that itself, and drops what could not be parsed.
+     *
+     * @param stops gives the end of an open recording
+     */
+    void repair(ToLongFunction<Recording> stops) throws IOException {
+        if (bytes.length == 0) {
+            return;
+        }
+        byte[] before = bytes.clone();
+        for (Recording recording : recordings.values()) {
+            if (recording.stop() == Recording.OPEN) {
+                int offset = offsets.get(recording.id());
+                byte[] entry = entry(offset);
+                encoder(entry).stopPosition(stops.applyAsLong(recording));
+                System.arraycopy(entry, 0, bytes, offset + HEADER_LENGTH, entry.length);
+                new RecordingDescriptorHeaderEncoder()
+                        .wrap(new UnsafeBuffer(bytes), offset)
+                        .checksum(checksum(entry));
+            }
+        }
+        Arrays.fill(bytes, end, bytes.length, (byte) 0);
+        new CatalogHeaderEncoder().wrap(new UnsafeBuffer(bytes), 0).nextRecordingId(nextId);
+        deleteOrphans();
+        if (!Arrays.equals(before, bytes)) {
+            Path draft = Files.write(archive.resolve(FILE_NAME + ".tmp"), bytes);
+            new DirectoryEntries().replace(draft, archive.resolve(FILE_NAME));
+        }
+    }
+
+    /** A new recording would take the id of a dropped entry, and find its files. */
+    private void deleteOrphans() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(archive, "[0-9]*-*.rec")) {
+            for (Path file : files) {
+                if (!recordings.containsKey(
+                        Long.parseLong(file.getFileName().toString().split("-", 2)[0]))) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 }

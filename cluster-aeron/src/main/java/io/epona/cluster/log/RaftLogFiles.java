@@ -224,12 +224,9 @@ public final class RaftLogFiles {
             invalidateSnapshotsAfter(from);
             log.cutAt(recovered.extent().end());
         }
-        for (Recording recording : catalog.recordings()) {
-            if (recording.stop() == Recording.OPEN) {
-                // Any other is a snapshot that was never finished.
-                catalog.close(recording, recording == log ? recovered.extent().end() : recording.start());
-            }
-        }
+        long end = recovered.extent().end();
+        // Any other open recording is a snapshot that was never finished.
+        catalog.repair(recording -> recording == log ? end : recording.start());
         VoteFile.raise(directory, VoteFile.NONE);
         return recovered;
     }

@@ -99,7 +99,7 @@ public interface Agreement extends AutoCloseable {
          */
         void onSnapshot(long logPosition);
 
-        /** Up to which of these places this node's files are synced. */
+        /** From where a restart would replay the Raft log at the earliest, as of the last snapshot whose sync has completed. */
         long syncedLogPosition();
 
         /**

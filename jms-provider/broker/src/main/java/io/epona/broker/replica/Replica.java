@@ -53,7 +53,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private DurabilityListener broker;
     private Place place = Place.START;
     private int lossCount;
-    /** Where the files have to be synced to for the last snapshot, and which that is. */
+    /** Where the files have to be synced to for the last snapshot, and how far they then reach in the Raft log. */
     private long snapshotEnd;
 
     private long snapshotLogPosition;
@@ -300,7 +300,8 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     public synchronized void onSnapshot(long logPosition) {
         if (awaitLife()) {
             snapshotEnd = leading != null ? leading.sync() : standby.sync();
-            snapshotLogPosition = logPosition;
+            // Not the snapshot's own position, which a restart would not find in the journal.
+            snapshotLogPosition = leading != null ? leading.recordedLogPosition() : progress.logPosition();
         }
     }
 

@@ -51,12 +51,13 @@ final class ReplicatedJournal implements Journal {
     private MutableDirectBuffer claimed;
     private volatile long durablePosition;
     private volatile long logPosition;
+    private volatile long recordedLogPosition;
     private volatile boolean isDeposed;
     private volatile boolean isDiskAwaited;
     private boolean isClosed;
 
-    /** A batch that was proposed, and where it ends here. */
-    private record Sealed(long sequence, long end) {}
+    /** A batch that was proposed, where it ends here, and the position in the Raft log that it records. */
+    private record Sealed(long sequence, long end, long logPosition) {}
 
     /**
      * Begins where a standby has come to.
@@ -81,6 +82,7 @@ final class ReplicatedJournal implements Journal {
         sealedPosition = files.appendPosition();
         durablePosition = sealedPosition;
         logPosition = progress.logPosition();
+        recordedLogPosition = logPosition;
     }
 
     @Override
@@ -122,7 +124,7 @@ final class ReplicatedJournal implements Journal {
                 new JournalHead(
                         place, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash()));
         sealedPosition = files.seal();
-        proposed.add(new Sealed(place.sequence(), sealedPosition));
+        proposed.add(new Sealed(place.sequence(), sealedPosition, progress.logPosition()));
         agreement.propose(place, content.bytes());
     }
 
@@ -171,6 +173,7 @@ final class ReplicatedJournal implements Journal {
                     + agreed + " term=" + term);
         }
         logPosition = newLogPosition;
+        recordedLogPosition = agreed.logPosition();
         files.writeTo(agreed.end(), DurabilityLevel.OS);
         durablePosition = agreed.end();
         agreedSequence = agreed.sequence();
@@ -182,6 +185,11 @@ final class ReplicatedJournal implements Journal {
         long position = durablePosition;
         files.writeTo(position, DurabilityLevel.FSYNC);
         return position;
+    }
+
+    /** From where a restart would replay the Raft log, once all that is committed is synced. */
+    long recordedLogPosition() {
+        return recordedLogPosition;
     }
 
     /** Another node leads or will: the broker is to end. Any thread. */
