@@ -296,7 +296,7 @@ public final class ReferenceModel {
         });
     }
 
-    private static void adoptOrder(List<Copy> copies, List<Delivery> browsed) {
+    private void adoptOrder(List<Copy> copies, List<Delivery> browsed) {
         Deque<Long> orders =
                 copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
         Map<String, Deque<Copy>> byId = copies.stream()
@@ -312,7 +312,11 @@ public final class ReferenceModel {
                 copy.order = orders.removeLast();
             });
         }
-        for (Copy copy : unseen) {
+        // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
+        boolean isByLength = topology.policy(copies.get(0).source.address).number("maxBytes") > 0;
+        List<Copy> departed = new ArrayList<>(unseen);
+        departed.sort(Comparator.comparingInt(copy -> isByLength ? copy.message().body().length() : 0));
+        for (Copy copy : departed) {
             copy.order = orders.removeFirst();
             copy.arrival.isOrderUnknown = true;
         }
