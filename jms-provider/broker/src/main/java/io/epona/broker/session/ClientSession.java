@@ -294,6 +294,7 @@ final class ClientSession implements BranchMember, Confirmations.Listener, HeldW
 
     /** Refuses a sequence for good; the refusal is told when it is durable. */
     private void reject(long sequence, ErrorCode code, String text) {
+        producers.recordRefusals(producerId, effects);
         effects.sequenceRejected(producerId, sequence, code);
         producers.reject(producerId, sequence, code, effects.lastPosition());
         afterDurable(peer -> frames.sendRejected(peer, number, sequence, code, text));
