@@ -315,7 +315,8 @@ public final class ReferenceModel {
         // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
         boolean isByLength = topology.policy(copies.get(0).source.address).number("maxBytes") > 0;
         List<Copy> departed = new ArrayList<>(unseen);
-        departed.sort(Comparator.comparingInt(copy -> isByLength ? copy.message().body().length() : 0));
+        departed.sort(Comparator.comparingInt(
+                copy -> isByLength ? copy.message().body().length() : 0));
         for (Copy copy : departed) {
             copy.order = orders.removeFirst();
             copy.arrival.isOrderUnknown = true;

@@ -212,11 +212,12 @@ final class Run {
         if (hasCrashed) {
             hasCrashed = false;
             settle(false);
+            // The clients forget what the first restart may have ended, which the broker would refuse after the second.
+            onRestart(Set.of());
             if (needsSecondRestart) {
                 // Nobody knows whether what is volatile came before or after the crash.
                 faults.restart(Restart.KILL, Set.of());
             }
-            onRestart(Set.of());
         }
         settle(true);
         checkDestinations();

@@ -31,7 +31,9 @@ import org.agrona.concurrent.EpochClock;
  * @param pipelineOneIn how seldom the journal's pipeline gets to run
  */
 record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
-    static final int GRACE_MS = 200;
+    /** Longer than compaction on a slow disk keeps the loop busy, while clients wait for their turn to resume. */
+    static final int GRACE_MS = 2_000;
+
     static final String USER = "operator";
     static final String PASSWORD = "secret";
 
