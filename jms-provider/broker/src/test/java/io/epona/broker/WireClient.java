@@ -118,6 +118,16 @@ final class WireClient implements AutoCloseable {
         return write(frame.encodedLength());
     }
 
+    WireClient openSession(int session, long producerId, int sendTimeoutMs) throws IOException {
+        OpenSessionEncoder frame = new OpenSessionEncoder();
+        frame.wrapAndApplyHeader(buffer, 0, header)
+                .request(session)
+                .session(session)
+                .producerId(producerId)
+                .sendTimeoutMs(sendTimeoutMs);
+        return write(frame.encodedLength());
+    }
+
     WireClient openQueueConsumer(int session, int consumer, String queue) throws IOException {
         return resumeQueueConsumer(session, consumer, queue, 1, new long[0][]);
     }
