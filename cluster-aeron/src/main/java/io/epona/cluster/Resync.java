@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import java.util.concurrent.CompletableFuture;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
@@ -39,6 +40,7 @@ final class Resync {
     private static final Logger LOGGER = LoggerFactory.getLogger(Resync.class);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int CONFIRMATION_POLLS = 3;
     private static final long MAX_RETRY_DELAY_S = 60;
     private static final NodeReport.Query DISK_USAGE = new NodeReport.Query(Long.MAX_VALUE, true);
 
@@ -129,43 +131,50 @@ final class Resync {
                 .filter(other -> other.log() == null
                         ? other.role() == Role.FOLLOWER
                         : other.role().isHealthy() && other.state().term() == leader.term()));
-        if (source.isEmpty() || !makeRoom(source.get(), askedNs, leader)) {
+        if (source.isEmpty()) {
+            return false;
+        }
+        // Beside the copy, which a later election need not spoil.
+        CompletableFuture<Boolean> isConfirmed = CompletableFuture.supplyAsync(
+                () -> isStillLeader(leader, askedNs),
+                task -> Threads.daemon("epona-resync", task).start());
+        if (!makeRoom(source.get(), isConfirmed)) {
             return false;
         }
         return copy(source.get(), copied -> {
             if (copied.end() < leader.agreed() || copied.lastTerm() < leader.term()) {
                 throw new IOException("it is behind the leader: end=" + copied.end() + " committed=" + leader.agreed());
+            } else if (!isConfirmed.join()) {
+                throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
             }
-            confirm(leader, askedNs);
             // The node may have voted in this term or stood for the next, and does not know it any more.
             accept(leader.term() + 1);
         });
     }
 
-    /** A leader that is cut off believes for a while that it still leads. */
-    private void confirm(NodeState leader, long askedNs) throws IOException {
+    /** A leader that is cut off believes for a while that it still leads. A busy one may miss a poll. */
+    private boolean isStillLeader(NodeState leader, long askedNs) {
         await(askedNs + 2 * heartbeatTimeoutNs);
-        if (Peers.leader(context.peers().poll(NodeReport.Query.NONE))
-                .filter(later -> later.node() == leader.node() && later.state().term() == leader.term())
-                .isEmpty()) {
-            throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
+        for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {
+            for (NodeReport later : context.peers().poll(NodeReport.Query.NONE)) {
+                if (later.node() == leader.node()) {
+                    return later.role() == Role.LEADER && later.state().term() == leader.term();
+                }
+            }
         }
+        return false;
     }
 
     /** The old files stay until the new ones are verified, unless only their removal makes room. */
-    private boolean makeRoom(NodeReport source, long askedNs, NodeState leader) throws IOException {
+    private boolean makeRoom(NodeReport source, CompletableFuture<Boolean> isLeaderConfirmed) throws IOException {
         long needed = source.details().diskUsage() + context.settings().diskReserve();
         long usable = directory.usableSpace();
         if (usable >= needed) {
             return true;
-        }
-        try {
-            if (reason() == ResyncReason.DIVERGED || usable + directory.diskUsage() < needed) {
-                throw new IOException("disk is too full: usable=" + usable + " needed=" + needed);
-            }
-            confirm(leader, askedNs);
-        } catch (IOException e) {
-            logObstacle(source, e);
+        } else if (!isLeaderConfirmed.join()) {
+            return false;
+        } else if (reason() == ResyncReason.DIVERGED || usable + directory.diskUsage() < needed) {
+            logObstacle(source, new IOException("disk has no room for the copy: neededMb=" + (needed >> 20)));
             return false;
         }
         ownLog = null;

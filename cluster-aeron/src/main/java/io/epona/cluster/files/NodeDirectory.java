@@ -161,14 +161,15 @@ public final class NodeDirectory {
         } else if (identity.journalId() == HeldFile.NO_JOURNAL) {
             return;
         }
+        long found = HeldFile.journalId(journal);
         try {
             JournalInspection.open(journal);
         } catch (JournalOpenException | NoSuchFileException e) {
-            if (e instanceof JournalCorruptException || HeldFile.journalId(journal) == HeldFile.NO_JOURNAL) {
+            if (e instanceof JournalCorruptException || found == HeldFile.NO_JOURNAL || found == HeldFile.UNREADABLE) {
                 throw new ResyncException(ResyncReason.JOURNAL_DAMAGED, e.getMessage(), e);
             }
         }
-        if (HeldFile.journalId(journal) != identity.journalId()) {
+        if (found != identity.journalId()) {
             throw new ResyncException(ResyncReason.DIVERGED, "journal was repaired or replaced outside the cluster");
         }
     }

@@ -19,6 +19,9 @@ public record HeldFile(Path path, long length) {
     /** What {@link #journalId} says if there is none. */
     public static final long NO_JOURNAL = 0;
 
+    /** What it says if there are segments, but none has an intact header. */
+    public static final long UNREADABLE = -1;
+
     /**
      * The files that make a log which ends at a position. Nothing else is needed: a checkpoint only spares a start to read them.
      *
@@ -55,13 +58,18 @@ public record HeldFile(Path path, long length) {
         if (!Files.isDirectory(directory)) {
             return NO_JOURNAL;
         }
+        long found = NO_JOURNAL;
         try (var list = Files.newDirectoryStream(directory, "*.epj")) {
             for (Path file : list) {
                 try (SegmentFile segment = SegmentFile.open(file, 0)) {
-                    return segment.journalId();
+                    // A crash may leave the newest file without a header.
+                    if (segment.isHeaderIntact()) {
+                        return segment.journalId();
+                    }
+                    found = UNREADABLE;
                 }
             }
         }
-        return NO_JOURNAL;
+        return found;
     }
 }

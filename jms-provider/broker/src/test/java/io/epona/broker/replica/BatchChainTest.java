@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -59,6 +60,17 @@ class BatchChainTest {
         assertEquals(ResyncReason.DIVERGED, rejection(3, batch(CLUSTER + 1, hash, "c")));
         assertEquals(ResyncReason.DIVERGED, rejection(3, batch(0, 0, "c")));
         assertEquals(CLUSTER, apply(3, batch(CLUSTER, hash, "c")).clusterId());
+    }
+
+    @Test
+    void shouldKeepItsJournalIdBesideSegmentsThatACrashLeftWithoutAHeader() throws Exception {
+        apply(1, batch(CLUSTER, 0, "a"));
+        long id = HeldFile.journalId(directory);
+
+        for (int file = 1; file < 10; file++) {
+            Files.write(directory.resolve(file + "000000000000000.epj"), new byte[18]);
+            assertEquals(id, HeldFile.journalId(directory));
+        }
     }
 
     @Test
