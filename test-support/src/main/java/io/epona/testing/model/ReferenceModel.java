@@ -299,7 +299,9 @@ public final class ReferenceModel {
     private void adoptOrder(List<Copy> copies, List<Delivery> browsed) {
         Deque<Long> orders =
                 copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
+        // One that may look either way must not take the place of a copy that can look only one way.
         Map<String, Deque<Copy>> byId = copies.stream()
+                .sorted(Comparator.comparing(copy -> copy.arrival.isMarkOptional))
                 .collect(Collectors.groupingBy(copy -> copy.message().id(), Collectors.toCollection(ArrayDeque::new)));
         Set<Copy> unseen = new LinkedHashSet<>(copies);
         for (Delivery seen : browsed.stream()
