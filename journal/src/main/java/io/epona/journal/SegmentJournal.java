@@ -9,6 +9,7 @@ import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentCatalog;
+import io.epona.journal.segment.SegmentDrops;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.WriteBuffer;
 import io.epona.journal.timing.Durations;

@@ -3,6 +3,7 @@ package io.epona.journal;
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.RecoveredLog;
+import io.epona.journal.segment.SegmentDrops;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SparePool;
@@ -97,7 +98,8 @@ final class SegmentPipeline {
         pool = new SparePool(log.spares());
         reserve = new SegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
         next = new NextSegment(disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
-        drops = new SegmentDrops(disk, config, pool, this::requestSync, scheduling);
+        drops = new SegmentDrops(
+                disk, config.segmentLength(), config.spareSegments(), pool, this::requestSync, scheduling);
         busyAtNs = scheduling.nanoTime() - BUSY_NS;
         thread.setDaemon(true);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.segment.SegmentDrops;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SparePool;
@@ -11,6 +12,7 @@ import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +23,8 @@ class SegmentDropsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SparePool pool = new SparePool(List.of());
-    private final SegmentDrops drops = new SegmentDrops(
-            disk, TestJournal.config().spareSegments(1).build(), pool, position -> {}, Scheduling.THREADED);
+    private final SegmentDrops drops =
+            new SegmentDrops(disk, SEGMENT_LENGTH, 1, pool, position -> {}, Scheduling.THREADED);
 
     @BeforeEach
     void drop() throws IOException {
@@ -66,14 +68,36 @@ class SegmentDropsTest {
 
     @Test
     void shouldDeleteWhatHasWaitedInVain() throws IOException {
-        SegmentDrops late = new SegmentDrops(
-                disk, TestJournal.config().spareSegments(0).build(), pool, position -> {}, Scheduling.THREADED);
+        SegmentDrops late = new SegmentDrops(disk, SEGMENT_LENGTH, 0, pool, position -> {}, Scheduling.THREADED);
         late.add(new SegmentDrops.Dropped(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
 
         assertEquals(SegmentReserve.NOTHING_TO_DO, late.step(END, false));
 
         assertEquals(2, segmentCount());
+    }
+
+    @Test
+    void shouldKeepPinnedSegmentsUntilTheyAreReleased() {
+        BooleanSupplier release = drops.pin();
+
+        assertEquals(SegmentReserve.RETRY_NS, drops.step(END, false));
+        drops.refill(END);
+
+        assertEquals(3, segmentCount());
+        assertTrue(release.getAsBoolean());
+        drops.step(END, false);
+        assertEquals(2, segmentCount());
+    }
+
+    @Test
+    void shouldBreakAPinWhenTheDiskIsFull() {
+        BooleanSupplier release = drops.pin();
+
+        drops.step(END, true);
+
+        assertEquals(0, segmentCount());
+        assertFalse(release.getAsBoolean());
     }
 
     @Test

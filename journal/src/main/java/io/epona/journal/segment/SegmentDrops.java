@@ -1,10 +1,7 @@
-package io.epona.journal;
+package io.epona.journal.segment;
 
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
-import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.segment.SparePool;
 import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * so that it never comes back as a segment. What the disk refuses is tried again later. Used by the pipeline's thread
  * alone, except for {@link #pin}.
  */
-final class SegmentDrops {
+public final class SegmentDrops {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDrops.class);
     private static final int ZEROS_LENGTH = 1024 * 1024;
     /** A log that grows is synced for its own sake meanwhile, and a sync for nothing else holds its writer up. */
@@ -34,7 +31,8 @@ final class SegmentDrops {
     private static final int SURPLUS_LIMIT = 3;
 
     private final Disk disk;
-    private final JournalConfig config;
+    private final int segmentLength;
+    private final int spareSegments;
     private final SparePool pool;
     private final LongConsumer syncRequest;
     private final Scheduling scheduling;
@@ -51,19 +49,26 @@ final class SegmentDrops {
     private long dropCount;
 
     /** @param syncRequest has the log synced up to a position */
-    SegmentDrops(Disk disk, JournalConfig config, SparePool pool, LongConsumer syncRequest, Scheduling scheduling) {
+    public SegmentDrops(
+            Disk disk,
+            int segmentLength,
+            int spareSegments,
+            SparePool pool,
+            LongConsumer syncRequest,
+            Scheduling scheduling) {
         this.scheduling = scheduling;
         this.disk = disk;
-        this.config = config;
+        this.segmentLength = segmentLength;
+        this.spareSegments = spareSegments;
         this.pool = pool;
         this.syncRequest = syncRequest;
     }
 
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
-    void add(Dropped segment) {
+    public void add(Dropped segment) {
         waiting.add(segment);
     }
 
@@ -74,7 +79,7 @@ final class SegmentDrops {
      * @param isUrgent whether all that may go has to go at once
      * @return after how many nanoseconds to try again, or {@link SegmentReserve#NOTHING_TO_DO}
      */
-    long step(long syncedPosition, boolean isUrgent) {
+    public long step(long syncedPosition, boolean isUrgent) {
         isShortOfRoom = isUrgent;
         while (!waiting.isEmpty() && waiting.peek().syncTarget <= syncedPosition) {
             long leftNs = isUrgent || isKept(waiting.peek()) || waiting.size() > SURPLUS_LIMIT ? 0 : patienceNs();
@@ -89,7 +94,7 @@ final class SegmentDrops {
     }
 
     /** Recycles a segment that may go by now, if there is no recycled one left: that is quicker than a new file. */
-    void refill(long syncedPosition) {
+    public void refill(long syncedPosition) {
         if (pool.recycledCount() == 0
                 && !waiting.isEmpty()
                 && waiting.peek().syncTarget <= syncedPosition
@@ -98,8 +103,12 @@ final class SegmentDrops {
         }
     }
 
-    /** See {@link SegmentJournal#pinSegments}. Any thread; blocks while a segment is being dropped. */
-    synchronized BooleanSupplier pin() {
+    /**
+     * Drops nothing unless that is urgent. Any thread; blocks while a segment is being dropped.
+     *
+     * @return ends that, and tells whether nothing was dropped
+     */
+    public synchronized BooleanSupplier pin() {
         pinCount++;
         long before = dropCount;
         return () -> unpin(before);
@@ -169,10 +178,10 @@ final class SegmentDrops {
     }
 
     private boolean isKept(Dropped segment) {
-        boolean isWanted = pool.recycledCount() < config.spareSegments()
+        boolean isWanted = pool.recycledCount() < spareSegments
                 // The room that deleting it would free may be taken by others before the reserve has it.
                 || isShortOfRoom && pool.count() < SegmentReserve.COUNT;
-        return segment.length == config.segmentLength() && isWanted;
+        return segment.length == segmentLength && isWanted;
     }
 
     private void recycle(Dropped segment) throws IOException {
@@ -186,7 +195,7 @@ final class SegmentDrops {
             return;
         }
         pool.add(new SparePool.Spare(spareName, segment.base));
-        SparePool.Spare surplus = pool.takeSurplus(Math.max(config.spareSegments(), SegmentReserve.COUNT));
+        SparePool.Spare surplus = pool.takeSurplus(Math.max(spareSegments, SegmentReserve.COUNT));
         if (surplus != null) {
             disk.delete(surplus.name());
         }
@@ -207,5 +216,5 @@ final class SegmentDrops {
      * @param syncTarget how far the log must be synced first
      * @param droppedAtNs when it was given up, by {@link Scheduling#nanoTime()}
      */
-    record Dropped(long base, int length, long recordEnd, long syncTarget, long droppedAtNs) {}
+    public record Dropped(long base, int length, long recordEnd, long syncTarget, long droppedAtNs) {}
 }

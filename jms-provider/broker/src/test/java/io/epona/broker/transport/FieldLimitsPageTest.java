@@ -1,4 +1,4 @@
-package io.epona.broker;
+package io.epona.broker.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
