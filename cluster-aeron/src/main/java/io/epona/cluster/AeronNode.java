@@ -12,6 +12,7 @@ import io.epona.cluster.files.PinnedFiles;
 import io.epona.cluster.log.LogExtent;
 import io.epona.cluster.net.DriverSockets;
 import java.io.IOException;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -179,6 +180,10 @@ final class AeronNode implements AutoCloseable {
     /** The term that this node leads, or {@link #NOT_LEADER}. */
     long leaderTerm() {
         return leaderTerm;
+    }
+
+    List<StackTraceElement> stack() {
+        return List.of(thread.getStackTrace());
     }
 
     boolean hasEnded() {

@@ -2,6 +2,7 @@ package io.epona.cluster;
 
 import io.epona.cluster.net.DriverSockets;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
@@ -14,8 +15,8 @@ import org.agrona.concurrent.IdleStrategy;
  * other agents meanwhile. Confined to the Raft thread, except for {@link #wake} and {@link #abortAfter}.
  */
 final class AgentLoop implements IdleStrategy {
-    /** The driver moves one datagram a stream in each call. */
-    private static final int MAX_DRIVER_CALLS = 256;
+    /** The driver moves one datagram a stream in each call. Heartbeats must not wait until a flood of them ends. */
+    private static final long MAX_DRIVER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final int MAX_CONSENSUS_CALLS = 64;
     private static final int TURNS_BETWEEN_SELECTS = 4;
@@ -84,8 +85,9 @@ final class AgentLoop implements IdleStrategy {
 
     /** Returns 0 once the driver has nothing left to do. */
     private int network() {
-        int work = 1;
-        for (int left = MAX_DRIVER_CALLS; work > 0 && left > 0; left--) {
+        long startNs = System.nanoTime();
+        int work = driver.work();
+        while (work > 0 && System.nanoTime() - startNs < MAX_DRIVER_NS) {
             work = driver.work();
         }
         return work;

@@ -9,6 +9,7 @@ import io.epona.cluster.files.PinnedFiles;
 import io.epona.cluster.log.LogUpkeep;
 import io.epona.cluster.log.RaftLogFiles;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -92,6 +93,12 @@ final class Membership implements AutoCloseable {
     boolean isApplying() {
         AeronNode current = node;
         return current != null && !current.events().isEmpty();
+    }
+
+    /** Where the Raft thread is, for the log. */
+    List<StackTraceElement> raftStack() {
+        AeronNode current = node;
+        return current == null ? List.of() : current.stack();
     }
 
     void propose(Place place, byte[] batch) {

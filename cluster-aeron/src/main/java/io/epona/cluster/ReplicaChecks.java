@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaChecks {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaChecks.class);
     private static final long MIN_STALL_MS = 10_000;
+    private static final long MIN_SILENCE_MS = 5_000;
     private static final int STALL_HEARTBEATS = 8;
 
     /** Two nodes that find damage at the same moment must not both leave. */
@@ -28,6 +29,8 @@ final class ReplicaChecks {
     private long sparedSinceNs = System.nanoTime();
     private long steppedDownNs = System.nanoTime();
     private int stalls;
+    private RaftStatus lastStatus;
+    private int silentRounds;
 
     ReplicaChecks(NodeContext context) {
         this.context = context;
@@ -66,6 +69,7 @@ final class ReplicaChecks {
         try {
             Admission.strangers(context, reports);
             if (status.isPresent()) {
+                watchRaftThread(membership, status.get());
                 requireCommitted(head, reports);
                 requireReachableLog(status.get(), reports);
                 repairLatentDamage(membership, view);
@@ -75,6 +79,20 @@ final class ReplicaChecks {
             membership.resync(e);
         } catch (IOException e) {
             membership.fail(e);
+        }
+    }
+
+    /**
+     * Some of Aeron's waits have no deadline. A leader that hangs in one keeps its clients from the next leader. Rounds are counted
+     * instead of time, which also passes while the process is paused.
+     */
+    private void watchRaftThread(Membership membership, RaftStatus status) {
+        silentRounds = status == lastStatus && !membership.isApplying() ? silentRounds + 1 : 0;
+        lastStatus = status;
+        long limitMs = Math.max(MIN_SILENCE_MS, 2L * context.settings().heartbeatTimeoutMs());
+        if (silentRounds == limitMs / Watch.INTERVAL_MS) {
+            LOGGER.error("Raft thread is blocked, and is restarted: at={}", membership.raftStack());
+            membership.restart();
         }
     }
 

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /** Polls the other members twice a second, on a thread of its own, and acts on what the Raft log does not carry. */
 final class Watch implements AutoCloseable {
+    static final long INTERVAL_MS = 500;
+
     private static final Logger LOGGER = LoggerFactory.getLogger(Watch.class);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final NodeContext context;
     private final Node node;
@@ -85,7 +86,7 @@ final class Watch implements AutoCloseable {
                     LOGGER.warn("state of this node is not known: cause={}", e.toString());
                 }
             }
-            LockSupport.parkNanos(PAUSE_NS);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
         }
     }
 

@@ -12,6 +12,7 @@ import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.media.UdpChannelTransport;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -31,6 +33,9 @@ import org.agrona.concurrent.status.AtomicCounter;
  * datagrams through {@link DatagramProtection}. Confined to that thread, except for {@link #wake}.
  */
 public final class DriverSockets implements PortManager, AutoCloseable {
+    private static final int MAX_RETRANSMIT_LENGTH = 128 * 1024;
+    private static final long MAX_QUIET_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final Selector selector = Selector.open();
     private final SourcePorts sourcePorts;
     private final ToIntFunction<String> memberAt;
@@ -144,6 +149,7 @@ public final class DriverSockets implements PortManager, AutoCloseable {
     private final class Outbound extends SendChannelEndpoint {
         private final Readiness readiness = new Readiness();
         private final int receiver;
+        private long quietUntilNs = System.nanoTime();
 
         Outbound(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
             super(channel, status, driver);
@@ -166,6 +172,21 @@ public final class DriverSockets implements PortManager, AutoCloseable {
         @Override
         public boolean isValidFrame(UnsafeBuffer buffer, int length) {
             return super.isValidFrame(buffer, open(buffer, length));
+        }
+
+        /**
+         * A receiver repeats its request every 2 ms until the gap is filled. If each repetition were answered with all of a large
+         * gap, they would queue up faster than that. So a retransmission is short, and takes at most half of the time.
+         */
+        @Override
+        public void onNakMessage(NakFlyweight request, UnsafeBuffer buffer, int length, InetSocketAddress from) {
+            long startNs = System.nanoTime();
+            if (startNs - quietUntilNs >= 0) {
+                request.length(Math.min(request.length(), MAX_RETRANSMIT_LENGTH));
+                super.onNakMessage(request, buffer, length, from);
+                long endNs = System.nanoTime();
+                quietUntilNs = endNs + Math.min(endNs - startNs, MAX_QUIET_NS);
+            }
         }
 
         @Override
