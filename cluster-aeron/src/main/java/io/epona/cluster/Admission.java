@@ -157,7 +157,7 @@ final class Admission {
         } else if (Peers.leader(others).isEmpty()) {
             report(
                     "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
-                            + " before it may join",
+                            + " before it may join; if a majority has lost its data, recover with epona cluster detach",
                     others);
         }
         return false;
@@ -166,7 +166,9 @@ final class Admission {
     private boolean mayFound(List<NodeReport> others) throws IOException {
         if (others.size() < settings.members().size() - 1) {
             report(
-                    "node waits, since it has no data: it may begin with all others, or while a majority of them serves",
+                    journalId == HeldFile.NO_JOURNAL
+                            ? "node waits, since it has no data: it may begin with all others, or while a majority of them serves"
+                            : "node waits for all others, to start a new cluster with its messages",
                     others);
             return false;
         }

@@ -21,7 +21,7 @@ final class AeronErrors implements ErrorHandler {
     private static final Pattern UNREADABLE_LOG = Pattern.compile("(?s).*segmentFile=.*|.*segment file.*");
 
     private static final Map<String, String> REMEDIES = Map.of(
-            "Address already in use", "free this node's UDP ports",
+            "Address already in use", "free this node's UDP ports and cluster.sourcePorts",
             "insufficient usable storage", "give /dev/shm at least 256 MB",
             "low storage threshold", "free disk space",
             "unresolved", "make the names in cluster.members resolvable",

@@ -36,6 +36,9 @@ final class NodeNetwork {
         this.settings = settings;
         TlsFiles files = settings.network().tls();
         try {
+            if (files != null) {
+                NodeTls.requireCertificateFor(settings.own().host(), files);
+            }
             tls = files == null
                     ? null
                     : new NodeTls(

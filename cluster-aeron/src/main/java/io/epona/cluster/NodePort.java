@@ -128,7 +128,10 @@ final class NodePort implements AutoCloseable {
             }
         } catch (SSLException | ProtocolException e) {
             if (stranger.isDue(caller.getInetAddress().toString())) {
-                LOGGER.warn("caller is rejected: address={} cause={}", caller.getInetAddress(), e.getMessage());
+                LOGGER.warn(
+                        "connection from another node fails: address={} cause={}",
+                        caller.getInetAddress(),
+                        e.getMessage());
             }
         } catch (IOException e) {
             LOGGER.debug("caller got no answer: address={} cause={}", caller.getRemoteSocketAddress(), e.getMessage());

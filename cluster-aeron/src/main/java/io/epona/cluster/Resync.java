@@ -1,6 +1,5 @@
 package io.epona.cluster;
 
-import java.util.concurrent.CompletableFuture;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -243,7 +243,11 @@ final class Resync {
         long beganNs = System.nanoTime();
         progressNs = beganNs;
         counters.totalBytes.set(source.details().diskUsage());
-        LOGGER.info("resync begins: from={} bytes={}", source.node(), counters.totalBytes.get());
+        LOGGER.info(
+                "resync begins: from={} reason={} bytes={}",
+                source.node(),
+                directory.resyncReason().map(ResyncReason::name).orElse("EMPTY"),
+                source.details().diskUsage() == 0 ? "unknown" : source.details().diskUsage());
         try (NodeCall call = context.peers().connect(member)) {
             directory.createDraft();
             long end = call.fetch(directory, this::onCopied);

@@ -15,7 +15,7 @@ class AeronErrorsTest {
 
     @Test
     void shouldLogARepeatingErrorOnceWithItsRemedyAndThenByCount() {
-        assertTrue(errors.line("Address already in use: port=1").orElseThrow().endsWith("free this node's UDP ports"));
+        assertTrue(errors.line("Address already in use: port=1").orElseThrow().contains("free this node's UDP ports"));
         for (int port = 2; port < 1_500; port++) {
             assertEquals(Optional.empty(), errors.line("Address already in use: port=" + port));
         }

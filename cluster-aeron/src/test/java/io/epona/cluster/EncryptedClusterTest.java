@@ -107,7 +107,9 @@ class EncryptedClusterTest {
 
     @Test
     void shouldRejectATrustedCertificateThatIsForNoMember() throws Exception {
-        NodeTls tls = new NodeTls(certificate("application", "dns:application.example"), List.of("node0.example"));
+        TlsFiles files = certificate("application", "dns:application.example");
+        assertThrows(IllegalArgumentException.class, () -> NodeTls.requireCertificateFor("node0.example", files));
+        NodeTls tls = new NodeTls(files, List.of("node0.example"));
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket caller = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket accepted = server.accept()) {

@@ -7,9 +7,8 @@ import io.epona.protocol.tls.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -31,6 +30,20 @@ public final class NodeTls {
     public NodeTls(TlsFiles files, List<String> memberHosts) throws TlsException {
         context = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED).context();
         this.memberHosts = memberHosts;
+    }
+
+    /**
+     * Checks a node's own certificate, since only the other nodes would notice that it is for another host.
+     *
+     * @throws IllegalArgumentException if it is
+     */
+    public static void requireCertificateFor(String host, TlsFiles files) throws TlsException {
+        List<String> names = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED).hosts();
+        if (names.stream().noneMatch(name -> matches(name, bare(host)))) {
+            throw new IllegalArgumentException(
+                    "cluster.tls.certificate is not for this node's host in cluster.members: host=" + host + " names="
+                            + names + " file=" + files.certificate());
+        }
     }
 
     /** Completes the handshake with a member, whose certificate must be for its host. */
@@ -71,10 +84,10 @@ public final class NodeTls {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    private static boolean matches(String name, String host) throws UnknownHostException {
+    private static boolean matches(String name, String host) {
         if (name.contains(":") && host.contains(":")) {
             // IPv6 addresses have several spellings. Literals are not looked up.
-            return InetAddress.getByName(name).equals(InetAddress.getByName(host));
+            return new InetSocketAddress(name, 0).equals(new InetSocketAddress(host, 0));
         }
         int dot = host.indexOf('.');
         return name.equalsIgnoreCase(host) || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot));

@@ -2,6 +2,7 @@ package io.epona.protocol.tls;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import javax.net.ssl.SSLContext;
 
@@ -41,6 +42,15 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
                     + " clientCertificates=" + clients.label() + " trust=" + files.trust());
         }
         return new FollowingContext(new FollowingContext.Current(this));
+    }
+
+    /**
+     * The host names and addresses that the certificate is for.
+     *
+     * @throws TlsException if it cannot be used
+     */
+    public List<String> hosts() throws TlsException {
+        return CertificateNames.hosts(Identity.read(files).chain().get(0));
     }
 
     /**

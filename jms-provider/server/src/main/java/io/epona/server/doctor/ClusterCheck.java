@@ -3,6 +3,7 @@ package io.epona.server.doctor;
 import io.epona.cluster.ClusterMember;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
+import io.epona.cluster.net.NodeTls;
 import io.epona.cluster.net.UdpProbe;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
@@ -43,11 +44,14 @@ final class ClusterCheck {
     void run(Configuration configuration, Instant now) throws IOException {
         try {
             List<ClusterMember> members = ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS));
-            checkCertificate(ConfiguredNode.network(configuration).tls(), now);
+            TlsFiles tls = ConfiguredNode.network(configuration).tls();
+            checkCertificate(tls, now);
             int own = configuration.has(ConfigKey.CLUSTER_NODE) ? configuration.integer(ConfigKey.CLUSTER_NODE) : -1;
             for (int node = 0; node < members.size(); node++) {
                 if (node != own) {
                     checkPorts(node, members.get(node));
+                } else if (tls != null) {
+                    NodeTls.requireCertificateFor(members.get(node).host(), tls);
                 }
             }
         } catch (IllegalArgumentException | TlsException e) {

@@ -44,7 +44,14 @@ public final class ClusterFindings {
                         "if this lasts, check its log and that UDP passes between the nodes in both directions");
             case STARTING -> unhealthy(view, member, "is starting", "if this lasts, its log says what it waits for");
             case RESYNCING ->
-                unhealthy(view, member, "is resyncing", "keep the other nodes running until it has finished");
+                unhealthy(
+                        view,
+                        member,
+                        "is resyncing",
+                        view.hasQuorum()
+                                ? "keep the other nodes running until it has finished"
+                                : "it may need a leader: start the missing nodes or, if a majority has lost its data, recover"
+                                        + " with epona cluster detach");
             case DISK_FULL ->
                 unhealthy(view, member, "has a full disk", "free space or consume messages, and it rejoins by itself");
             case UNREACHABLE ->
