@@ -97,7 +97,8 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
 
     /** How many members count towards a quorum. */
     public int healthyCount() {
-        return (int) members.stream().filter(member -> member.role().isHealthy()).count();
+        return (int)
+                members.stream().filter(member -> member.role().isHealthy()).count();
     }
 
     /** Whether the cluster can commit. */
