@@ -15,12 +15,15 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** One run of an application: a connection with a session of each mode. It fetches nothing ahead. */
 final class JmsApplication implements AutoCloseable {
     private static final int FORMAT_ID = 7;
+    private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(1);
 
     final XAConnection connection;
     /** What reports call its connection. */
@@ -95,10 +98,23 @@ final class JmsApplication implements AutoCloseable {
         proxies.forEach(FrameProxy::cut);
     }
 
+    /**
+     * The last frames of a close are not answered. If a proxy dropped them, the broker would keep the consumers for a resume. A
+     * connection with an undecided branch stays open, so the deadline is no failure.
+     */
+    private void awaitProxies() {
+        long startNs = System.nanoTime();
+        while (proxies.stream().anyMatch(proxy -> proxy.socketCount() > 0)
+                && System.nanoTime() - startNs < CLOSE_LIMIT_NS) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
     @Override
     public void close() throws JMSException, IOException {
         try {
             connection.close();
+            awaitProxies();
         } finally {
             for (FrameProxy proxy : proxies) {
                 proxy.close();
