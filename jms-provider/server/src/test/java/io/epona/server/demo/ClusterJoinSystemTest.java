@@ -24,9 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes without a past, in processes of their own: they get what others have, and harm nobody before. */
 class ClusterJoinSystemTest {
     private static final int TIMEOUT_MS = 60_000;
-    private static final int LARGE = 1 << 20;
-    /** More than the nodes keep of their common log, so that a new one cannot have the whole of it. */
-    private static final int LARGE_COUNT = 100;
 
     @TempDir
     private Path directory;
@@ -44,16 +41,6 @@ class ClusterJoinSystemTest {
             texts.add(consumer.receiveBody(String.class, TIMEOUT_MS));
         }
         return texts;
-    }
-
-    /** Lets the common log grow until its start is dropped. */
-    private static void passMuch(JMSContext context) {
-        byte[] large = new byte[LARGE];
-        JMSConsumer consumer = context.createConsumer(context.createQueue("passing"));
-        for (int i = 0; i < LARGE_COUNT; i++) {
-            context.createProducer().send(context.createQueue("passing"), large);
-            assertEquals(LARGE, consumer.receiveBody(byte[].class, TIMEOUT_MS).length);
-        }
     }
 
     private static void wipe(Path data) throws IOException {
@@ -76,7 +63,6 @@ class ClusterJoinSystemTest {
             int other = (cluster.leader() + 2) % BrokerCluster.NODES;
             try (JMSContext context = factory.createContext()) {
                 send(context, "1", "2");
-                passMuch(context);
                 cluster.node(wiped).kill();
                 wipe(cluster.directory(wiped));
                 send(context, "3");

@@ -1,6 +1,7 @@
 package io.epona.server.jms.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.jms.SmallSegmentsTest;
@@ -35,13 +36,17 @@ class FlightRecorderTest extends SmallSegmentsTest {
         List<RecordedEvent> events = RecordingFile.readAllEvents(file);
 
         Set<String> names = new TreeSet<>();
+        long written = 0;
         for (RecordedEvent event : events) {
             String name = event.getEventType().getName();
             names.add(name);
             if (name.equals("epona.Sync")) {
-                assertTrue(!event.getDuration().isZero() && event.getLong("written") > 0, event::toString);
+                assertFalse(event.getDuration().isZero(), event::toString);
+                // A sync that only precedes the drop of a segment writes nothing.
+                written += event.getLong("written");
             }
         }
+        assertTrue(written > 0);
         names.retainAll(EVENTS);
         assertEquals(new TreeSet<>(EVENTS), names);
     }
