@@ -1,5 +1,6 @@
 package io.epona.jms;
 
+import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.Way;
 import io.epona.jms.message.ObjectFilter;
@@ -18,6 +19,7 @@ import java.io.Serializable;
 import javax.naming.Reference;
 import javax.naming.Referenceable;
 import javax.naming.StringRefAddr;
+import javax.net.ssl.SSLContext;
 
 /**
  * Makes connections to the brokers that a URI names: {@code epona://host1:7667,host2:7667?option=value&…}, or
@@ -31,19 +33,27 @@ import javax.naming.StringRefAddr;
  * returned; each side checks the other. Without a user, or with a null or empty one, a connection is anonymous, which a
  * broker that wants users refuses on first use.
  *
- * <p>Immutable, for any thread.
+ * <p>Thread-safe.
  */
-public final class EponaConnectionFactory
+public final class EponaConnectionFactory extends ConnectionFactoryBean
         implements ConnectionFactory, QueueConnectionFactory, TopicConnectionFactory, Referenceable, Serializable {
     private static final long serialVersionUID = 1L;
     /** By name, because the package of the factory depends on this one. */
-    static final String OBJECT_FACTORY = "io.epona.jms.jndi.EponaObjectFactory";
+    private static final String OBJECT_FACTORY = "io.epona.jms.jndi.EponaObjectFactory";
 
     /** Kept as text: what it means is derived anew by every version of this class. */
-    private final String uri;
+    private volatile String uri;
 
-    /** Not to be stored with the factory, in a directory for example; null if it was. */
-    private final transient Credentials credentials;
+    /** Overrides the URI's; null if none was set. */
+    private volatile String clientId;
+
+    private transient volatile String userName;
+    private transient volatile String password;
+
+    /** Shared by all connections, because it caches the derived keys. Null after deserialization. */
+    private transient volatile Credentials credentials;
+
+    private transient volatile SSLContext sslContext;
 
     /** Null for the one that all share. */
     private final transient EponaRuntime runtime;
@@ -59,7 +69,7 @@ public final class EponaConnectionFactory
      * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
      */
     public EponaConnectionFactory(String uri) {
-        this(uri, Credentials.ANONYMOUS);
+        this(uri, null, null);
     }
 
     /**
@@ -70,23 +80,81 @@ public final class EponaConnectionFactory
      * @throws jakarta.jms.JMSSecurityRuntimeException if no user can have such a name
      */
     public EponaConnectionFactory(String uri, String userName, String password) {
-        this(uri, Unchecked.get(() -> Credentials.of(userName, password)));
+        runtime = null;
+        setCredentials(userName, password);
+        setUrl(uri);
     }
 
-    private EponaConnectionFactory(String uri, Credentials credentials) {
-        this(uri, credentials, null);
-        parse();
-    }
-
-    private EponaConnectionFactory(String uri, Credentials credentials, EponaRuntime runtime) {
-        this.uri = uri;
-        this.credentials = credentials;
+    private EponaConnectionFactory(EponaConnectionFactory original, EponaRuntime runtime) {
         this.runtime = runtime;
+        uri = original.uri;
+        clientId = original.clientId;
+        userName = original.userName;
+        password = original.password;
+        credentials = original.credentials;
+        sslContext = original.sslContext;
     }
 
-    /** A factory like this one, whose connections share only with others of the same runtime, and end with it. */
-    public EponaConnectionFactory with(EponaRuntime ownRuntime) {
-        return new EponaConnectionFactory(uri, credentials, ownRuntime);
+    /** A copy of this factory, whose connections share only with others of the same runtime, and end with it. */
+    public synchronized EponaConnectionFactory with(EponaRuntime ownRuntime) {
+        return new EponaConnectionFactory(this, ownRuntime);
+    }
+
+    @Override
+    public String getUrl() {
+        return uri;
+    }
+
+    @Override
+    public void setUrl(String url) {
+        parse(url);
+        uri = url;
+    }
+
+    @Override
+    public String getUserName() {
+        return userName;
+    }
+
+    @Override
+    public synchronized void setUserName(String newUserName) {
+        setCredentials(newUserName, password);
+    }
+
+    @Override
+    public String getPassword() {
+        return password;
+    }
+
+    @Override
+    public synchronized void setPassword(String newPassword) {
+        setCredentials(userName, newPassword);
+    }
+
+    private void setCredentials(String newUserName, String newPassword) {
+        credentials = Unchecked.get(() -> Credentials.of(newUserName, newPassword));
+        userName = newUserName;
+        password = newPassword;
+    }
+
+    @Override
+    public String getClientId() {
+        return clientId;
+    }
+
+    @Override
+    public void setClientId(String newClientId) {
+        clientId = newClientId == null || newClientId.isEmpty() ? null : newClientId;
+    }
+
+    @Override
+    public SSLContext getSslContext() {
+        return sslContext;
+    }
+
+    @Override
+    public void setSslContext(SSLContext newSslContext) {
+        sslContext = newSslContext;
     }
 
     private EponaConnection open(Domain domain) throws JMSException {
@@ -94,10 +162,20 @@ public final class EponaConnectionFactory
     }
 
     private EponaConnection open(Credentials ofUser, Domain domain) throws JMSException {
-        return EponaConnection.open(new Way(parse(), ofUser), runtime == null ? EponaRuntime.SHARED : runtime, domain);
+        Way way = new Way(effectiveUri(), ofUser);
+        return EponaConnection.open(way, runtime == null ? EponaRuntime.SHARED : runtime, domain);
     }
 
-    private EponaUri parse() {
+    private EponaUri effectiveUri() throws JMSException {
+        EponaUri parsed = parse(uri);
+        try {
+            return parsed.withClientId(clientId).withSslContext(sslContext);
+        } catch (IllegalArgumentException e) {
+            throw JmsErrors.of(ErrorCode.INVALID_URI, e.getMessage());
+        }
+    }
+
+    private static EponaUri parse(String uri) {
         if (uri == null) {
             throw new IllegalArgumentException(ErrorCode.INVALID_URI.label() + " connection URI is null");
         }
@@ -115,10 +193,18 @@ public final class EponaConnectionFactory
         return uri;
     }
 
-    /** What a naming service stores to make a factory with the same URI from it. */
+    /** A reference with the URI and the client id, but without credentials. */
     @Override
     public Reference getReference() {
-        return new Reference(getClass().getName(), new StringRefAddr("uri", uri), OBJECT_FACTORY, null);
+        return reference(getClass());
+    }
+
+    Reference reference(Class<?> type) {
+        Reference reference = new Reference(type.getName(), new StringRefAddr("uri", uri), OBJECT_FACTORY, null);
+        if (clientId != null) {
+            reference.add(new StringRefAddr("clientId", clientId));
+        }
+        return reference;
     }
 
     @Override

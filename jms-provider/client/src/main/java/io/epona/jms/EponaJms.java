@@ -35,6 +35,24 @@ public final class EponaJms {
     }
 
     /**
+     * Whether a connection is connected to a broker right now, for health checks. False while it reconnects, after it has failed
+     * and once it is closed. Never blocks. A broker that stops responding is noticed after three heartbeats.
+     *
+     * @param connection created by one of Epona's factories, not a pool's wrapper; start it first, because the broker drops the
+     *     socket of a connection that has never been used
+     * @throws IllegalArgumentException if the connection is a wrapper or another provider's
+     */
+    public static boolean isConnected(Connection connection) {
+        Connection unwrapped = connection instanceof EponaXAConnection xa ? xa.connection() : connection;
+        if (unwrapped instanceof EponaConnection own) {
+            return own.link().isConnected();
+        }
+        throw new IllegalArgumentException(
+                "connection is a wrapper or another provider's: create it with an Epona factory: connection="
+                        + connection);
+    }
+
+    /**
      * Whether the broker has stored a persistent message: for a send that failed without an answer, from which nobody knows
      * whether to send again. Ask once the session that sent it is closed. The broker searches its log, which has the messages
      * that wait, and those that were consumed or expired for as long as their destination retains them ({@code retentionMs}).

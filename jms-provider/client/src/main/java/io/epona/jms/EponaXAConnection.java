@@ -25,6 +25,10 @@ final class EponaXAConnection implements XAQueueConnection, XATopicConnection {
         this.connection = connection;
     }
 
+    EponaConnection connection() {
+        return connection;
+    }
+
     private EponaXASession open(Domain domain) throws JMSException {
         return new EponaXASession(connection.openExternal(domain));
     }

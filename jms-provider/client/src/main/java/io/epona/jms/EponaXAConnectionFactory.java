@@ -15,16 +15,16 @@ import jakarta.jms.XATopicConnectionFactory;
 import java.io.Serializable;
 import javax.naming.Reference;
 import javax.naming.Referenceable;
-import javax.naming.StringRefAddr;
+import javax.net.ssl.SSLContext;
 
 /**
  * Makes connections whose sessions take part in distributed transactions. A class apart from
  * {@link EponaConnectionFactory}, so that a server which looks at the interfaces of a factory never takes one for the
  * other. All else is as said there.
  *
- * <p>Immutable, for any thread.
+ * <p>Thread-safe.
  */
-public final class EponaXAConnectionFactory
+public final class EponaXAConnectionFactory extends ConnectionFactoryBean
         implements XAConnectionFactory,
                 XAQueueConnectionFactory,
                 XATopicConnectionFactory,
@@ -73,11 +73,60 @@ public final class EponaXAConnectionFactory
         return plain.uri();
     }
 
-    /** What a naming service stores to make a factory with the same URI from it. */
+    @Override
+    public String getUrl() {
+        return plain.getUrl();
+    }
+
+    @Override
+    public void setUrl(String url) {
+        plain.setUrl(url);
+    }
+
+    @Override
+    public String getUserName() {
+        return plain.getUserName();
+    }
+
+    @Override
+    public void setUserName(String userName) {
+        plain.setUserName(userName);
+    }
+
+    @Override
+    public String getPassword() {
+        return plain.getPassword();
+    }
+
+    @Override
+    public void setPassword(String password) {
+        plain.setPassword(password);
+    }
+
+    @Override
+    public String getClientId() {
+        return plain.getClientId();
+    }
+
+    @Override
+    public void setClientId(String clientId) {
+        plain.setClientId(clientId);
+    }
+
+    @Override
+    public SSLContext getSslContext() {
+        return plain.getSslContext();
+    }
+
+    @Override
+    public void setSslContext(SSLContext sslContext) {
+        plain.setSslContext(sslContext);
+    }
+
+    /** A reference with the URI and the client id, but without credentials. */
     @Override
     public Reference getReference() {
-        return new Reference(
-                getClass().getName(), new StringRefAddr("uri", uri()), EponaConnectionFactory.OBJECT_FACTORY, null);
+        return plain.reference(getClass());
     }
 
     @Override

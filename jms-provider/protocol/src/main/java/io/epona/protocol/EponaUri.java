@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
 
 /**
  * Where to connect and how: {@code epona://host1:7667,host2:7667?option=value&…}, {@code epona+tls://…} likewise, or
@@ -107,6 +108,39 @@ public record EponaUri(
     public String clientId() {
         String clientId = text(UriText.CLIENT_ID);
         return clientId == null || clientId.isEmpty() ? null : clientId;
+    }
+
+    /** This URI with another client id; unchanged if that is null. */
+    public EponaUri withClientId(String clientId) {
+        if (clientId == null) {
+            return this;
+        }
+        Map<UriText, String> changed = new EnumMap<>(UriText.class);
+        changed.putAll(texts);
+        changed.put(UriText.CLIENT_ID, clientId);
+        return new EponaUri(hosts, vmName, changed, options, tls);
+    }
+
+    /**
+     * This URI with the application's key and trust material; unchanged if that is null.
+     *
+     * @throws IllegalArgumentException if the URI does not use TLS, or names TLS files
+     */
+    public EponaUri withSslContext(SSLContext context) {
+        if (context == null) {
+            return this;
+        } else if (tls == null) {
+            throw new IllegalArgumentException(
+                    "an SSLContext is set, but the URI does not use TLS: start the URI with epona+tls://");
+        }
+        for (UriText option : texts.keySet()) {
+            if (option.isForTls() && option != UriText.TLS_HOST_NAME) {
+                throw new IllegalArgumentException(
+                        "an SSLContext is set, and the URI names a TLS file: remove one of them: option="
+                                + option.key());
+            }
+        }
+        return new EponaUri(hosts, vmName, texts, options, new ClientTls(tls.files(), tls.hostName(), context));
     }
 
     private static List<Host> parseHosts(String address, String scheme) {

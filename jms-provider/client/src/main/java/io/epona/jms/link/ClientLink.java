@@ -207,6 +207,11 @@ public final class ClientLink implements BranchLink {
         return CloseLimit.of(uri);
     }
 
+    /** Whether a socket to a broker is established, with all sessions resumed. */
+    public boolean isConnected() {
+        return !isCloseDue && life.isConnected();
+    }
+
     /** The temporary destinations of the connection. */
     public TemporaryNames temporaryNames() {
         return temporaryNames;

@@ -52,7 +52,7 @@ final class LinkLife implements FrameReader.Owner {
     private final Heartbeats heartbeats;
     private final ResendLimit resends = new ResendLimit();
     private Identity identity;
-    private LinkState state = LinkState.NEW;
+    private volatile LinkState state = LinkState.NEW;
     private FrameReader reader;
     /** Whoever waits for the first socket or the first welcome. */
     private CompletableFuture<Void> waiting = new CompletableFuture<>();
@@ -105,6 +105,12 @@ final class LinkLife implements FrameReader.Owner {
     /** Of the broker that gave the last welcome, 0 if there was none; any thread. */
     long brokerRunId() {
         return brokerRunId;
+    }
+
+    /** Whether a socket to a broker is established, with all sessions resumed; any thread. */
+    boolean isConnected() {
+        LinkState current = state;
+        return current == LinkState.LIVE || current == LinkState.IDLE;
     }
 
     private void moveTo(LinkState next) {

@@ -12,9 +12,15 @@ import javax.net.ssl.TrustManager;
  * How a client speaks TLS.
  *
  * @param hostName what the certificates of all hosts are to be for; null for the name that each is connected by
+ * @param context the application's own, which replaces the files and chooses the protocol versions; null for none
  */
-public record ClientTls(TlsFiles files, String hostName) {
+public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
     static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
+
+    /** With key and trust material from files. */
+    public ClientTls(TlsFiles files, String hostName) {
+        this(files, hostName, null);
+    }
 
     /**
      * One end of a connection that is about to be made. Reads the files, so that renewed ones count at once.
@@ -23,10 +29,13 @@ public record ClientTls(TlsFiles files, String hostName) {
      * @throws TlsException if one of the files cannot be used
      */
     public SSLEngine engine(String host, int port) throws TlsException {
-        SSLEngine engine = context(files, Trust.read(files)).createSSLEngine(hostName == null ? host : hostName, port);
+        SSLContext source = context == null ? context(files, Trust.read(files)) : context;
+        SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
-        parameters.setProtocols(VERSIONS);
+        if (context == null) {
+            parameters.setProtocols(VERSIONS);
+        }
         // As for web pages: the host is to be among the names in the certificate.
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);

@@ -47,8 +47,8 @@ final class Certificates {
         return new ServerTls(new TlsFiles(certificate, null, null, trust), clients);
     }
 
-    /** What a server shows to a client that speaks the given version of TLS. */
-    X509Certificate shownAt(int port, String version) throws Exception {
+    /** A context that trusts the authority. */
+    SSLContext trustingContext() throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         try (InputStream in = Files.newInputStream(trust())) {
@@ -59,8 +59,13 @@ final class Certificates {
         trusting.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trusting.getTrustManagers(), null);
+        return context;
+    }
+
+    /** What a server shows to a client that speaks the given version of TLS. */
+    X509Certificate shownAt(int port, String version) throws Exception {
         try (SSLSocket socket =
-                (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+                (SSLSocket) trustingContext().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.setEnabledProtocols(new String[] {version});
             socket.startHandshake();

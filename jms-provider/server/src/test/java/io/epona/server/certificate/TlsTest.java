@@ -92,6 +92,25 @@ class TlsTest {
     }
 
     @Test
+    void shouldUseTheSslContextOfAFactoryAndStillVerifyTheHostName() throws Exception {
+        try (EponaBroker broker = start()) {
+            EponaConnectionFactory factory = new EponaConnectionFactory(broker.uri());
+            factory.setSslContext(certificates.trustingContext());
+            try (JMSContext context = factory.createContext()) {
+                assertSendsAndReceives(context, "trusted");
+                // A factory without the context must not share the socket that is open.
+                assertContains("not trusted", refusal("EPONA-1016", broker.uri()));
+
+                factory.setUrl(broker.uri() + "?tlsHostName=other.example");
+                JMSRuntimeException e = assertThrows(JMSRuntimeException.class, factory::createContext);
+
+                assertEquals("EPONA-1016", e.getErrorCode());
+                assertContains("other.example", e.getMessage());
+            }
+        }
+    }
+
+    @Test
     void shouldCarryShortAndLongMessages() throws Exception {
         try (EponaBroker broker = start();
                 JMSContext context = connect(trusting(broker))) {
