@@ -43,6 +43,7 @@
         <module>jms-provider/distribution</module>
         <module>tck-tests</module>
         <module>perf</module>
+        <module>examples</module>
         <module>test-summary</module>
     </modules>
 
@@ -455,7 +456,7 @@
                     <outputFormat>json</outputFormat>
                     <outputName>epona-sbom</outputName>
                     <includeTestScope>false</includeTestScope>
-                    <excludeArtifactId>epona-bom,epona-test-support,epona-test-summary</excludeArtifactId>
+                    <excludeArtifactId>epona-bom,epona-examples,epona-test-support,epona-test-summary</excludeArtifactId>
                 </configuration>
                 <executions>
                     <execution>

@@ -65,6 +65,11 @@
                 <groupId>io.epona</groupId>
                 <artifactId>epona-ra</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-ra</artifactId>
+                <version>${project.version}</version>
                 <type>rar</type>
             </dependency>
         </dependencies>

@@ -24,6 +24,15 @@
         <property name="id" value="standardStreams" />
         <property name="files" value="[\\/]io[\\/]epona[\\/]server[\\/](cli|journal|message|user)[\\/]|[\\/]src[\\/]test[\\/]" />
     </module>
+    <!-- An example is documented by its README, and prints its result. -->
+    <module name="SuppressionSingleFilter">
+        <property name="checks" value="JavadocPackage" />
+        <property name="files" value="[\\/]java[\\/]org[\\/]example[\\/]" />
+    </module>
+    <module name="SuppressionSingleFilter">
+        <property name="id" value="standardStreams" />
+        <property name="files" value="[\\/]java[\\/]org[\\/]example[\\/]" />
+    </module>
     <module name="RegexpSingleline">
         <property name="format" value="\b(TODO|FIXME|XXX)\b" />
         <property name="message" value="finish it or file an issue" />

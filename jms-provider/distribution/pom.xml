@@ -52,14 +52,6 @@
             <artifactId>archunit</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- For the application in src/it. -->
-        <dependency>
-            <groupId>io.epona</groupId>
-            <artifactId>epona-bom</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-test-support</artifactId>
@@ -256,34 +248,6 @@
                         <epona.deb>${project.build.directory}/epona_${epona.release}_all.deb</epona.deb>
                     </systemPropertyVariables>
                 </configuration>
-            </plugin>
-            <!-- Builds and tests an application that uses the artifacts, in a copy of its own with a repository of its own. -->
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-invoker-plugin</artifactId>
-                <version>3.9.1</version>
-                <executions>
-                    <execution>
-                        <id>build-application</id>
-                        <goals>
-                            <goal>install</goal>
-                            <goal>run</goal>
-                        </goals>
-                        <configuration>
-                            <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
-                            <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-                            <scope>test</scope>
-                            <settingsFile>src/it/settings.xml</settingsFile>
-                            <goals>
-                                <goal>test</goal>
-                            </goals>
-                            <streamLogsOnFailures>true</streamLogsOnFailures>
-                            <timeoutInSeconds>600</timeoutInSeconds>
-                            <skipInstallation>${skipTests}</skipInstallation>
-                            <skipInvocation>${skipTests}</skipInvocation>
-                        </configuration>
-                    </execution>
-                </executions>
             </plugin>
         </plugins>
     </build>

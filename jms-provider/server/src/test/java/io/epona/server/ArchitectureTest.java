@@ -121,22 +121,25 @@ class ArchitectureTest {
 
     @Test
     void shouldGuardTheTestsOfEveryModule() throws IOException {
-        try (Stream<Path> directories = Files.walk(ROOT, 2)) {
-            for (Path module : directories
-                    .filter(directory -> Files.isDirectory(directory.resolve("src/test/java")))
-                    .toList()) {
-                String pom = Files.readString(module.resolve("pom.xml"));
-                assertTrue(pom.contains("<artifactId>epona-test-support</artifactId>"), "module=" + module);
-            }
+        for (Path module : modulesWith("src/test/java")) {
+            String pom = Files.readString(module.resolve("pom.xml"));
+            assertTrue(pom.contains("<artifactId>epona-test-support</artifactId>"), "module=" + module);
         }
     }
 
     /** Where the modules have their packages. */
     private static List<Path> sources() throws IOException {
+        return modulesWith("src/main/java").stream()
+                .map(module -> module.resolve("src/main/java"))
+                .toList();
+    }
+
+    /** The projects in {@code examples} are not modules of this build. */
+    private static List<Path> modulesWith(String sources) throws IOException {
         try (Stream<Path> directories = Files.walk(ROOT, 2)) {
             return directories
-                    .map(directory -> directory.resolve("src/main/java"))
-                    .filter(Files::isDirectory)
+                    .filter(directory -> Files.isDirectory(directory.resolve(sources)))
+                    .filter(directory -> !ROOT.resolve("examples").equals(directory.getParent()))
                     .toList();
         }
     }

@@ -3,11 +3,12 @@
     <modelVersion>4.0.0</modelVersion>
 
     <groupId>org.example</groupId>
-    <artifactId>application</artifactId>
-    <version>1</version>
-    <description>An application that names Epona as the manual says, and nothing else of it.</description>
+    <artifactId>plain-jms</artifactId>
+    <version>1.0</version>
 
     <properties>
+        <epona.version>0.1.0-SNAPSHOT</epona.version>
+        <exec.mainClass>org.example.Orders</exec.mainClass>
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     </properties>
@@ -17,7 +18,7 @@
             <dependency>
                 <groupId>io.epona</groupId>
                 <artifactId>epona-bom</artifactId>
-                <version>@project.version@</version>
+                <version>${epona.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>
@@ -29,36 +30,42 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-client</artifactId>
         </dependency>
+        <!-- Only for the embedded broker. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-broker</artifactId>
-            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
-            <version>@junit.version@</version>
+            <version>5.14.4</version>
             <scope>test</scope>
         </dependency>
     </dependencies>
 
     <build>
         <plugins>
-            <!-- In the versions that Epona itself is built with, so that they are there. -->
             <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-resources-plugin</artifactId>
                 <version>3.3.1</version>
             </plugin>
             <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
                 <version>3.14.0</version>
+                <configuration>
+                    <compilerArgs>
+                        <arg>-Xlint:all,-processing</arg>
+                    </compilerArgs>
+                </configuration>
             </plugin>
             <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.4</version>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <version>3.5.1</version>
             </plugin>
         </plugins>
     </build>

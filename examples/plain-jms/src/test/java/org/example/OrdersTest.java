@@ -11,8 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 class OrdersTest {
     @Test
     void shouldOrderFromABrokerInThisProcess(@TempDir Path directory) throws Exception {
-        try (EponaBroker broker =
-                EponaBroker.builder().dataDirectory(directory).port(0).vmName("orders").start()) {
+        try (EponaBroker broker = EponaBroker.builder()
+                .dataDirectory(directory)
+                .port(0)
+                .vmName("orders")
+                .start()) {
             assertEquals("two horses", Orders.order(broker.uri(), "two horses"));
             assertEquals("a cart", Orders.order(broker.vmUri(), "a cart"));
         }

@@ -1,0 +1,165 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>io.epona</groupId>
+        <artifactId>epona-parent</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+    </parent>
+
+    <artifactId>epona-examples</artifactId>
+    <name>Epona examples</name>
+    <description>Runs the standalone projects in this directory against the packaged artifacts. It is not their parent.</description>
+
+    <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <skipTests>false</skipTests>
+        <!-- The directories whose first command every build runs. The profile "examples" runs all commands of all. -->
+        <epona.examples>plain-jms</epona.examples>
+        <epona.examples.allCommands>false</epona.examples.allCommands>
+        <!-- The first run downloads a framework. -->
+        <epona.test.timeout>20m</epona.test.timeout>
+    </properties>
+
+    <dependencies>
+        <!-- The examples can resolve these artifacts of Epona, and those that they depend on. -->
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-bom</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-client</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-broker</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-ra</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
+
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-test-support</artifactId>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-clean-plugin</artifactId>
+                <configuration>
+                    <filesets>
+                        <fileset>
+                            <directory>${project.basedir}</directory>
+                            <includes>
+                                <include>*/target/**</include>
+                            </includes>
+                        </fileset>
+                    </filesets>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>com.diffplug.spotless</groupId>
+                <artifactId>spotless-maven-plugin</artifactId>
+                <configuration>
+                    <java>
+                        <includes>
+                            <include>src/**/*.java</include>
+                            <include>*/src/**/*.java</include>
+                        </includes>
+                    </java>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-checkstyle-plugin</artifactId>
+                <configuration>
+                    <sourceDirectories>
+                        <sourceDirectory>${project.basedir}</sourceDirectory>
+                    </sourceDirectories>
+                    <excludes>target/**,*/target/**</excludes>
+                    <includeTestSourceDirectory>false</includeTestSourceDirectory>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-jar</id>
+                        <phase>none</phase>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>stage-artifacts</id>
+                        <phase>pre-integration-test</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${skipTests}</skip>
+                            <includeGroupIds>io.epona</includeGroupIds>
+                            <copyPom>true</copyPom>
+                            <addParentPoms>true</addParentPoms>
+                            <useRepositoryLayout>true</useRepositoryLayout>
+                            <overWriteSnapshots>true</overWriteSnapshots>
+                            <overWriteReleases>true</overWriteReleases>
+                            <outputDirectory>${project.build.directory}/staged</outputDirectory>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-test</id>
+                        <phase>integration-test</phase>
+                    </execution>
+                </executions>
+                <configuration>
+                    <argLine>${epona.test.jvm} -Depona.maven.offline=${settings.offline}</argLine>
+                    <systemPropertyVariables>
+                        <epona.examples>${epona.examples}</epona.examples>
+                        <epona.examples.allCommands>${epona.examples.allCommands}</epona.examples.allCommands>
+                        <epona.version>${project.version}</epona.version>
+                        <epona.test.jit>${epona.test.jit}</epona.test.jit>
+                        <epona.maven.home>${maven.home}</epona.maven.home>
+                        <epona.maven.repository>${settings.localRepository}</epona.maven.repository>
+                        <epona.maven.userSettings>${session.request.userSettingsFile.absolutePath}</epona.maven.userSettings>
+                        <epona.maven.globalSettings>${session.request.globalSettingsFile.absolutePath}</epona.maven.globalSettings>
+                    </systemPropertyVariables>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+
+    <profiles>
+        <profile>
+            <id>examples</id>
+            <properties>
+                <epona.examples>all</epona.examples>
+                <epona.examples.allCommands>true</epona.examples.allCommands>
+            </properties>
+        </profile>
+    </profiles>
+</project>

@@ -1,0 +1,64 @@
+package io.epona.examples;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a README's command in {@code sh}. There, {@code mvn} is the Maven of this build, with its JDK and settings; it runs the
+ * example's tests before the goals that it is given, and fails on compiler warnings.
+ */
+final class ExampleShell {
+    private ExampleShell() {}
+
+    /** Returns the exit code. The test's timeout bounds the wait and kills the processes. */
+    static int run(ReadmeCommand command, Path repository, Path log) throws IOException, InterruptedException {
+        String maven =
+                mavenCommand(repository).stream().map(ExampleShell::quote).collect(Collectors.joining(" "));
+        ProcessBuilder builder = new ProcessBuilder("sh", "-ec", "mvn() { " + maven + " \"$@\"; }\n" + command.script())
+                .directory(command.example().toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        Map<String, String> environment = builder.environment();
+        String javaHome = System.getProperty("java.home");
+        environment.put("JAVA_HOME", javaHome);
+        environment.put("PATH", Path.of(javaHome, "bin") + File.pathSeparator + environment.get("PATH"));
+        environment.merge("JDK_JAVA_OPTIONS", System.getProperty("epona.test.jit", ""), (old, jit) -> old + " " + jit);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return process.waitFor();
+    }
+
+    private static List<String> mavenCommand(Path repository) {
+        List<String> words = new ArrayList<>(List.of(
+                Path.of(System.getProperty("epona.maven.home"), "bin", "mvn").toString(),
+                "--batch-mode",
+                "--no-snapshot-updates",
+                "-Dmaven.repo.local=" + repository,
+                "-Dmaven.compiler.showWarnings=true",
+                "-Dmaven.compiler.failOnWarning=true"));
+        addSettings(words, "--settings", "epona.maven.userSettings");
+        addSettings(words, "--global-settings", "epona.maven.globalSettings");
+        if (Boolean.getBoolean("epona.maven.offline")) {
+            words.add("--offline");
+        }
+        words.add("test");
+        return words;
+    }
+
+    private static void addSettings(List<String> words, String option, String property) {
+        String file = System.getProperty(property, "");
+        if (Files.isRegularFile(Path.of(file))) {
+            words.addAll(List.of(option, file));
+        }
+    }
+
+    private static String quote(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+}

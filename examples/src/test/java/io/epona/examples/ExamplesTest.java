@@ -1,0 +1,91 @@
+package io.epona.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the examples in their own directories, where the test summary finds the reports of their tests. */
+class ExamplesTest {
+    private static final Path ROOT = Path.of("").toAbsolutePath();
+    private static final int LOG_TAIL = 10_000;
+
+    static List<Path> examples() throws IOException {
+        try (Stream<Path> entries = Files.list(ROOT)) {
+            return entries.filter(entry -> Files.exists(entry.resolve("pom.xml")))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static List<ReadmeCommand> selectedCommands() throws IOException {
+        String names = System.getProperty("epona.examples");
+        List<Path> selected = names.equals("all")
+                ? examples()
+                : Stream.of(names.split(",")).map(ROOT::resolve).toList();
+        List<ReadmeCommand> commands = new ArrayList<>();
+        for (Path example : selected) {
+            List<ReadmeCommand> all = ReadmeCommand.readAll(example);
+            assertFalse(all.isEmpty(), "README has no sh block followed by a text block: example=" + example);
+            commands.addAll(Boolean.getBoolean("epona.examples.allCommands") ? all : all.subList(0, 1));
+        }
+        return commands;
+    }
+
+    @ParameterizedTest
+    @MethodSource("selectedCommands")
+    void shouldPassItsTestsAndPrintWhatItsReadmeShows(ReadmeCommand command, @TempDir Path scratch) throws Exception {
+        Path log = recreate(command.example().resolve("target")).resolve("example.log");
+
+        int exitCode;
+        try (RepositoryOverlay repository = new RepositoryOverlay(
+                scratch.resolve("repository"),
+                ROOT.resolve("target/staged"),
+                Path.of(System.getProperty("epona.maven.repository")))) {
+            exitCode = ExampleShell.run(command, repository.directory(), log);
+        }
+
+        String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        String report = command + "\n" + output.substring(Math.max(0, output.length() - LOG_TAIL));
+        assertEquals(0, exitCode, report);
+        int position = 0;
+        for (String line : command.expectedLines()) {
+            position = output.indexOf(line, position);
+            assertTrue(position >= 0, () -> "missing output: line=" + line + " example=" + report);
+            position += line.length();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("examples")
+    void shouldBeStandaloneCurrentLintedAndListed(Path example) throws IOException {
+        String pom = Files.readString(example.resolve("pom.xml"));
+        String version = "<epona.version>" + System.getProperty("epona.version") + "</epona.version>";
+        String link = "(../examples/" + example.getFileName() + ")";
+
+        assertFalse(pom.contains("epona-parent"), "has Epona's parent: example=" + example);
+        assertTrue(pom.contains(version), "POM lacks " + version + ": example=" + example);
+        assertTrue(pom.contains("<arg>-Xlint:all"), "POM lacks -Xlint:all: example=" + example);
+        assertTrue(Files.readString(ROOT.resolve("../docs/examples.md")).contains(link), "examples.md lacks " + link);
+    }
+
+    private static Path recreate(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.walk(Files.createDirectories(directory))) {
+            for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(entry);
+            }
+        }
+        return Files.createDirectory(directory);
+    }
+}
