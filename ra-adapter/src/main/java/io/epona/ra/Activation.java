@@ -3,8 +3,10 @@ package io.epona.ra;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.transport.BareThreads;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.XAConnection;
 import jakarta.resource.ResourceException;
+import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import java.util.ArrayList;
@@ -28,12 +30,15 @@ import org.slf4j.LoggerFactory;
  */
 final class Activation {
     private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
+    /** How often an unbound {@code destination} is looked up again: a server deploys its archives in parallel. */
+    private static final int LOOKUP_RETRIES = 30;
+    /** Fewer for a durable subscription, because it waits for them. */
+    private static final int DURABLE_LOOKUP_RETRIES = 5;
 
     private final EponaResourceAdapter adapter;
     private final MessageEndpointFactory endpoints;
     private final EponaActivationSpec spec;
-    private final String bean;
-    /** The server's, which also tells the application mostly. */
+    private final BeanDeclaration declared;
     private final String name;
     /** The server's for this bean, by which its names are looked up. */
     private final ClassLoader context = Thread.currentThread().getContextClassLoader();
@@ -45,16 +50,43 @@ final class Activation {
     private BeanSource source;
     private UnaryOperator<XAResource> resources;
     private boolean isOpening;
+    private int lookupsLeft;
 
-    Activation(EponaResourceAdapter adapter, MessageEndpointFactory endpoints, EponaActivationSpec spec) {
+    Activation(
+            EponaResourceAdapter adapter,
+            MessageEndpointFactory endpoints,
+            EponaActivationSpec spec,
+            BeanDeclaration declared) {
         this.adapter = adapter;
         this.endpoints = endpoints;
         this.spec = spec;
-        Class<?> type = endpoints.getEndpointClass();
-        String given = endpoints.getActivationName();
-        bean = type == null ? given : type.getName();
-        name = ActivationCheck.isEmpty(given) ? bean : given;
-        faults = new Faults(bean);
+        this.declared = declared;
+        name = declared.name();
+        faults = new Faults(name);
+        lookupsLeft = spec.isDurable() ? DURABLE_LOOKUP_RETRIES : LOOKUP_RETRIES;
+    }
+
+    /**
+     * Looks up the bean's names on the thread of {@code endpointActivation}, the only one that is sure to have the bean's
+     * naming context. A name that is not bound yet is looked up again, and reported, while connecting.
+     *
+     * @throws InvalidPropertyException if the configuration is wrong in a way that waiting cannot fix
+     */
+    synchronized void resolve() throws InvalidPropertyException {
+        try {
+            source = BeanSource.of(spec, declared);
+        } catch (NamingException e) {
+            LOG.debug("destination is not bound yet: bean={}", name, e);
+        }
+        try {
+            spec.lookUpFactory();
+            spec.accountWithin(adapter).factory(adapter.runtime());
+        } catch (NamingException e) {
+            LOG.debug("connection factory is not bound yet: bean={}", name, e);
+        } catch (IllegalArgumentException | JMSRuntimeException e) {
+            throw new InvalidPropertyException(
+                    "correct url or userName of the bean or the resource adapter: " + e.getMessage(), e);
+        }
     }
 
     /** Returns at once; there is one thread at a time that tries, whatever fails meanwhile. */
@@ -86,6 +118,13 @@ final class Activation {
 
     private boolean hasOpened() {
         try {
+            if (source == null || isAwaitingBinding()) {
+                lookUpAgain();
+            }
+            if (isAwaitingBinding() && spec.isDurable()) {
+                // Subscribing to the wrong topic would replace the subscription, and delete its messages.
+                return false;
+            }
             if (connection == null) {
                 connect();
             }
@@ -93,7 +132,7 @@ final class Activation {
                 sessions.add(BeanSession.open(connection, source, endpoints, name, stop, faults, resources));
             }
             faults.end();
-            return true;
+            return !isAwaitingBinding();
         } catch (UnavailableException e) {
             if (sessions.isEmpty()) {
                 faults.add("server has no instance of the bean", e);
@@ -105,11 +144,22 @@ final class Activation {
         return false;
     }
 
-    private void connect() throws JMSException, NamingException {
-        source = BeanSource.of(spec);
+    private boolean isAwaitingBinding() {
+        return source.isUnbound() && lookupsLeft > 0;
+    }
+
+    private void lookUpAgain() throws NamingException, InvalidPropertyException {
+        lookupsLeft--;
+        source = BeanSource.of(spec, declared);
+        if (!source.isUnbound()) {
+            close();
+        }
+    }
+
+    private void connect() throws JMSException, NamingException, InvalidPropertyException {
         Account common = spec.accountWithin(adapter);
-        String clientId = spec.getClientId();
-        Account account = ActivationCheck.isEmpty(clientId) ? common : common.withClientId(clientId);
+        String clientId = spec.connectionClientId();
+        Account account = clientId == null ? common : common.withClientId(clientId);
         configureRedelivery(account);
         resources = adapter.beanResources().of(common, endpoints.getClass().getClassLoader());
         connection = account.withBatch(spec.batchLength())
@@ -119,7 +169,7 @@ final class Activation {
         XAConnection connected = connection;
         connection.setExceptionListener(failure -> run(() -> reopen(connected, failure)));
         connection.start();
-        LOG.info("bean is connected: bean={} destination={} {}", bean, source.destination(), account);
+        LOG.info("bean is connected: bean={} destination={} {}", name, source.destination(), account);
     }
 
     /** The client has given the connection up. */
@@ -168,7 +218,7 @@ final class Activation {
                 connection.close();
             }
         } catch (JMSException e) {
-            LOG.debug("connection did not close well, it has probably failed: bean={}", bean, e);
+            LOG.debug("connection did not close well, it has probably failed: bean={}", name, e);
         }
         connection = null;
         sessions.forEach(BeanSession::release);

@@ -1,96 +1,109 @@
 package io.epona.ra;
 
 import io.epona.protocol.Nearest;
+import jakarta.jms.Queue;
+import jakarta.jms.Topic;
 import jakarta.resource.spi.InvalidPropertyException;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Refuses activation properties that do not exist, are not allowed, or contradict each other. */
+/** Rejects activation properties that are unknown, have an invalid value, or contradict each other. */
 final class ActivationCheck {
-    static final String QUEUE = "jakarta.jms.Queue";
-    static final String TOPIC = "jakarta.jms.Topic";
+    static final String QUEUE = Queue.class.getName();
+    static final String TOPIC = Topic.class.getName();
     static final String DURABLE = "Durable";
-    static final String LAZILY = "Dups-ok-acknowledge";
-    private static final String MESSAGE_DRIVEN = "jakarta.ejb.MessageDriven";
+    static final String DUPS_OK = "Dups-ok-acknowledge";
+    static final String CLUSTER = "Cluster";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ActivationCheck.class);
 
     private ActivationCheck() {}
 
     static void check(EponaActivationSpec spec) throws InvalidPropertyException {
         requireOneOf("destinationType", spec.getDestinationType(), QUEUE, TOPIC);
-        requireOneOf("acknowledgeMode", spec.getAcknowledgeMode(), "Auto-acknowledge", LAZILY);
+        requireOneOf("acknowledgeMode", spec.getAcknowledgeMode(), "Auto-acknowledge", DUPS_OK);
         requireOneOf("subscriptionDurability", spec.getSubscriptionDurability(), DURABLE, "NonDurable");
-        if (isEmpty(spec.getDestination()) && isEmpty(spec.getDestinationLookup())) {
-            throw new InvalidPropertyException("bean has no destination: set destination or destinationLookup");
-        } else if (!isEmpty(spec.getDestination()) && !isEmpty(spec.getDestinationLookup())) {
-            throw contradiction("destination", "destinationLookup");
-        } else if (!isEmpty(spec.account().url()) && !isEmpty(spec.getConnectionFactoryLookup())) {
+        requireOneOf("subscriptionScope", spec.getSubscriptionScope(), CLUSTER, "Instance");
+        if (!isEmpty(spec.account().url()) && !isEmpty(spec.getConnectionFactoryLookup())) {
             throw contradiction("url", "connectionFactoryLookup");
         }
         requireAtLeast("maxSessions", spec.getMaxSessions(), 1);
         requireAtLeast("batch", spec.getBatch(), 0);
+        requireAtLeast("maxDeliveries", spec.getMaxDeliveries(), 0);
         checkSubscription(spec);
     }
 
     private static void checkSubscription(EponaActivationSpec spec) throws InvalidPropertyException {
-        if (!spec.isDurable() && !spec.isShared()) {
+        if (!spec.needsTopic()) {
             return;
         }
         String property = spec.isDurable() ? "subscriptionDurability=" + DURABLE : "sharedSubscription=true";
-        if (QUEUE.equals(spec.getDestinationType()) || spec.getDestinationType() == null && !spec.isLookup()) {
+        if (is(spec.getDestinationType(), QUEUE)) {
             throw contradiction("destinationType=" + QUEUE, property);
-        } else if (isEmpty(spec.getSubscriptionName())) {
+        } else if (isEmpty(spec.getSubscriptionName()) && !is(spec.getSubscriptionScope(), CLUSTER)) {
             throw new InvalidPropertyException(
                     "subscription has no name: set subscriptionName, because of " + property);
-        } else if (!spec.isShared()
-                && isEmpty(spec.getClientId())
-                && !String.valueOf(spec.getUrl()).contains("clientId=")) {
-            throw new InvalidPropertyException(
-                    "a durable subscription belongs to a client: set clientId, or sharedSubscription=true");
         }
     }
 
-    /** Servers drop properties that the adapter does not have, so a mistake would pass unseen but for this. */
-    static void checkDeclared(Class<?> bean) throws InvalidPropertyException {
-        for (Annotation annotation : bean == null ? new Annotation[0] : bean.getAnnotations()) {
-            if (annotation.annotationType().getName().equals(MESSAGE_DRIVEN)) {
-                for (Object property : (Object[]) read(annotation, "activationConfig")) {
-                    requireKnown((String) read(property, "propertyName"));
-                }
+    /** Servers drop the properties that the spec has no setter for, so a typo would otherwise go unnoticed. */
+    static void checkDeclared(BeanDeclaration bean, EponaActivationSpec spec) throws InvalidPropertyException {
+        List<String> known = names();
+        for (String name : bean.properties()) {
+            if (!known.contains(name) && !VendorProperties.isIgnored(name) && !isSetIgnoringCase(spec, name)) {
+                throw new InvalidPropertyException("no such activation property: property=" + name + " nearest="
+                        + Nearest.to(name, known.stream()));
             }
         }
+        List<String> ignored =
+                bean.properties().stream().filter(VendorProperties::isIgnored).toList();
+        if (!ignored.isEmpty()) {
+            LOG.warn(
+                    "activation properties of another provider are ignored: bean={} properties={}",
+                    bean.name(),
+                    ignored);
+        }
     }
 
-    /** The annotation is the application's, of which this class need not see the type. */
-    private static Object read(Object annotation, String element) throws InvalidPropertyException {
+    /** GlassFish also applies {@code DestinationType}, as Open MQ's manual spells it; WildFly drops it. */
+    private static boolean isSetIgnoringCase(EponaActivationSpec spec, String name) throws InvalidPropertyException {
         try {
-            Class<?> type = ((Annotation) annotation).annotationType();
-            return type.getMethod(element).invoke(annotation);
+            for (Method getter : EponaActivationSpec.class.getMethods()) {
+                if (getter.getName().equalsIgnoreCase("get" + name) && getter.invoke(spec) != null) {
+                    return true;
+                }
+            }
+            return false;
         } catch (ReflectiveOperationException e) {
-            throw new InvalidPropertyException("activation properties cannot be read: element=" + element, e);
+            throw new InvalidPropertyException("activation property cannot be read: property=" + name, e);
         }
     }
 
-    private static void requireKnown(String name) throws InvalidPropertyException {
-        List<String> known = names();
-        if (!known.contains(name)) {
-            throw new InvalidPropertyException(
-                    "no such activation property: property=" + name + " nearest=" + Nearest.to(name, known.stream()));
-        }
-    }
-
-    /** Not by the JDK's introspector, which remembers classes, and so their loader, long after the adapter is gone. */
+    /** Avoids the JDK's introspector, whose cache would keep the adapter's class loader after undeployment. */
     private static List<String> names() {
         return Arrays.stream(EponaActivationSpec.class.getMethods())
                 .map(Method::getName)
                 .filter(name -> name.startsWith("set") && !name.equals("setResourceAdapter"))
                 .map(name -> Character.toLowerCase(name.charAt(3)) + name.substring(4))
+                .sorted()
                 .toList();
     }
 
+    /** Compares as leniently as other providers do: without case, separators, and the package of an interface. */
+    static boolean is(String value, String constant) {
+        return value != null && normalize(value).equals(normalize(constant));
+    }
+
+    private static String normalize(String value) {
+        return value.toLowerCase(Locale.ROOT).replaceAll("(jakarta|javax)\\.jms\\.|[-_\\s]", "");
+    }
+
     private static void requireOneOf(String property, String value, String... allowed) throws InvalidPropertyException {
-        if (value != null && !List.of(allowed).contains(value)) {
+        if (value != null && Arrays.stream(allowed).noneMatch(constant -> is(value, constant))) {
             throw new InvalidPropertyException("activation property not allowed: property=" + property + " value="
                     + value + " nearest=" + Nearest.to(value, Arrays.stream(allowed)));
         }
@@ -103,7 +116,7 @@ final class ActivationCheck {
         }
     }
 
-    private static InvalidPropertyException contradiction(String one, String other) {
+    static InvalidPropertyException contradiction(String one, String other) {
         return new InvalidPropertyException(
                 "activation properties contradict each other: property=" + one + " other=" + other);
     }

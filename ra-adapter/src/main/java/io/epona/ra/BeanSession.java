@@ -78,7 +78,7 @@ final class BeanSession implements MessageListener {
             UnaryOperator<XAResource> resources)
             throws JMSException, ResourceException {
         boolean isTransacted = isTransacted(endpoints);
-        boolean isLazy = ActivationCheck.LAZILY.equals(source.spec().getAcknowledgeMode());
+        boolean isLazy = ActivationCheck.is(source.spec().getAcknowledgeMode(), ActivationCheck.DUPS_OK);
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isLazy ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
@@ -87,7 +87,7 @@ final class BeanSession implements MessageListener {
         boolean isOpen = false;
         try {
             opened.endpoint = endpoints.createEndpoint(resource);
-            source.open(session).setMessageListener(opened);
+            source.open(session, connection.getClientID() != null).setMessageListener(opened);
             isOpen = true;
             return opened;
         } finally {

@@ -1,65 +1,129 @@
 package io.epona.ra;
 
+import static io.epona.ra.ActivationCheck.isEmpty;
+
 import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import jakarta.resource.spi.InvalidPropertyException;
 import javax.naming.InitialContext;
+import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
 
 /**
- * From where a bean gets its messages.
+ * The destination and subscription from which a bean consumes.
  *
- * @param spec the bean's properties
- * @param destination the queue or topic that they name
+ * @param spec the bean's activation properties
+ * @param subscription the name of its durable or shared subscription, if it has one
+ * @param destination the queue or topic
+ * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's destination
  */
-record BeanSource(EponaActivationSpec spec, EponaDestination destination) {
+record BeanSource(EponaActivationSpec spec, String subscription, EponaDestination destination, boolean isUnbound) {
     /**
-     * Looks the destination up, if the properties say so.
+     * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only during
+     * endpoint activation.
      *
-     * @throws NamingException if there is none, as yet
-     * @throws IllegalArgumentException if its name is not allowed, or it is something else
+     * @throws NamingException if a JNDI name is not bound, as yet
+     * @throws InvalidPropertyException if the properties name no destination that the bean can consume from
      */
-    static BeanSource of(EponaActivationSpec spec) throws NamingException, JMSException {
-        if (!spec.isLookup()) {
-            String name = spec.getDestination();
-            return new BeanSource(spec, spec.isTopic() ? new EponaTopic(name) : new EponaQueue(name));
+    static BeanSource of(EponaActivationSpec spec, BeanDeclaration bean)
+            throws NamingException, InvalidPropertyException {
+        BeanSource source;
+        try {
+            source = resolve(spec, bean, spec.subscriptionNameOr(bean.name()));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidPropertyException("bean's destination is not valid: " + e.getMessage(), e);
         }
-        String jndiName = spec.jndiName();
-        Object found = InitialContext.doLookup(jndiName);
-        if (!(found instanceof Destination given)
-                || !(ConfiguredDestination.resolve(given) instanceof EponaDestination own)) {
-            throw new IllegalArgumentException(
-                    "not a queue or topic of Epona: destinationLookup=" + jndiName + " class=" + found.getClass());
-        } else if (spec.getDestinationType() != null && spec.isTopic() == own.isQueue()) {
-            throw new IllegalArgumentException("activation properties contradict each other: destinationType="
-                    + spec.getDestinationType() + " destinationLookup=" + own);
-        } else if (own.isQueue() && (spec.isDurable() || spec.isShared())) {
-            throw new IllegalArgumentException("a queue has no subscriptions: destinationLookup=" + own);
+        EponaDestination found = source.destination;
+        if (spec.getDestinationType() != null && spec.isTopic() == found.isQueue()) {
+            throw ActivationCheck.contradiction("destinationType=" + spec.getDestinationType(), "destination=" + found);
+        } else if (found.isQueue() && spec.needsTopic()) {
+            throw new InvalidPropertyException("a queue has no subscriptions: name a topic, with destinationType="
+                    + ActivationCheck.TOPIC + ": destination=" + found);
         }
-        return new BeanSource(spec, own);
+        return source;
+    }
+
+    private static BeanSource resolve(EponaActivationSpec spec, BeanDeclaration bean, String subscription)
+            throws NamingException, InvalidPropertyException {
+        String name = spec.getDestination();
+        if (!isEmpty(spec.getDestinationLookup())) {
+            return new BeanSource(spec, subscription, lookUp(spec.getDestinationLookup()), false);
+        } else if (isEmpty(name) && bean.mappedName().isEmpty()) {
+            throw new InvalidPropertyException("bean has no destination: set destination or destinationLookup");
+        } else if (isEmpty(name) || name.startsWith("java:")) {
+            return new BeanSource(spec, subscription, lookUp(isEmpty(name) ? bean.mappedName() : name), false);
+        }
+        EponaDestination bound = null;
+        boolean isUnbound = false;
+        try {
+            // JNDI would take a name with a colon for the URL of a remote naming service.
+            if (!Boolean.FALSE.equals(spec.getUseJNDI()) && !name.contains(":")) {
+                bound = asOwn(InitialContext.doLookup(name));
+            }
+        } catch (NamingException e) {
+            isUnbound = e instanceof NameNotFoundException && name.contains("/");
+        }
+        if (bound == null) {
+            bound = spec.isTopic() ? new EponaTopic(name) : new EponaQueue(name);
+        }
+        return new BeanSource(spec, subscription, bound, isUnbound);
+    }
+
+    private static EponaDestination lookUp(String jndiName) throws NamingException, InvalidPropertyException {
+        Object found = lookUp("destination", jndiName);
+        EponaDestination own = asOwn(found);
+        if (own == null) {
+            throw new InvalidPropertyException(
+                    "not a queue or topic of Epona: bind one of Epona's adapter to this name:" + " name=" + jndiName
+                            + " class=" + found.getClass().getName());
+        }
+        return own;
+    }
+
+    /** @throws NamingException with the remedy in its message */
+    static Object lookUp(String kind, String jndiName) throws NamingException {
+        try {
+            return InitialContext.doLookup(jndiName);
+        } catch (NamingException e) {
+            NamingException unbound = new NameNotFoundException(
+                    kind + " is not bound in JNDI: bind it in the server or correct the name: name=" + jndiName);
+            unbound.setRootCause(e);
+            throw unbound;
+        }
+    }
+
+    private static EponaDestination asOwn(Object found) {
+        if (found instanceof ConfiguredDestination configured) {
+            return configured.destination();
+        }
+        return found instanceof EponaDestination own ? own : null;
     }
 
     int sessionCount() {
         return spec.sessionCount(!destination.isQueue());
     }
 
-    /** Blocks until the broker has accepted it. */
-    MessageConsumer open(Session session) throws JMSException {
+    /**
+     * Blocks until the broker has accepted the consumer.
+     *
+     * @param hasClientId whether the session's connection has one
+     */
+    MessageConsumer open(Session session, boolean hasClientId) throws JMSException {
         String selector = spec.getMessageSelector();
-        String name = spec.getSubscriptionName();
         if (!(destination instanceof Topic topic) || !spec.isDurable() && !spec.isShared()) {
             return session.createConsumer(destination, selector);
-        } else if (!spec.isShared()) {
-            return session.createDurableConsumer(topic, name, selector, false);
+        } else if (!spec.isDurable()) {
+            return session.createSharedConsumer(topic, subscription, selector);
         }
-        return spec.isDurable()
-                ? session.createSharedDurableConsumer(topic, name, selector)
-                : session.createSharedConsumer(topic, name, selector);
+        // Only a shared durable subscription can do without a client id.
+        return spec.isShared() || !hasClientId
+                ? session.createSharedDurableConsumer(topic, subscription, selector)
+                : session.createDurableConsumer(topic, subscription, selector, false);
     }
 }

@@ -5,7 +5,6 @@ import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.ResourceAdapter;
 import java.io.Serializable;
-import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
 /**
@@ -21,6 +20,9 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     private static final long serialVersionUID = 1L;
 
     private transient ResourceAdapter adapter;
+    /** Kept from the activation: the recovery thread cannot see the application's JNDI names. */
+    private transient volatile AccountSource factory;
+
     private String destination;
     private String destinationLookup;
     private String destinationType;
@@ -39,6 +41,9 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     private Integer maxDeliveries;
     private Long redeliveryDelayMs;
     private String deadLetterQueue;
+    private Boolean useJndi;
+    private Boolean shareSubscriptions;
+    private String subscriptionScope;
 
     /** @throws InvalidPropertyException naming the property that is not allowed, or the two that contradict each other */
     @Override
@@ -68,49 +73,69 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         return batch == null ? DEFAULT_BATCH : batch;
     }
 
-    /** Whether the server's JNDI knows the destination. Many applications give a JNDI name as {@code destination}. */
-    boolean isLookup() {
-        return ActivationCheck.isEmpty(destination) || destination.startsWith("java:");
-    }
-
-    /** That in the server's JNDI; for a lookup only. */
-    String jndiName() {
-        return ActivationCheck.isEmpty(destination) ? destinationLookup : destination;
-    }
-
     /** The broker and the user that are said for this bean alone. */
     Account account() {
         Account said = new Account(url, userName, password);
         return adapter == null ? said : said.without(((AccountSource) adapter).account());
     }
 
-    /** The broker and the user whose messages the bean gets. */
-    Account accountWithin(AccountSource parent) throws NamingException {
-        Account own = account();
-        if (!ActivationCheck.isEmpty(connectionFactoryLookup)) {
-            Object found = InitialContext.doLookup(connectionFactoryLookup);
-            if (!(found instanceof AccountSource factory)) {
-                throw new IllegalArgumentException("not a connection factory of Epona: connectionFactoryLookup="
-                        + connectionFactoryLookup + " class=" + found.getClass());
-            }
-            own = own.or(factory.account());
+    /** Resolves {@code connectionFactoryLookup}, if it is set. */
+    void lookUpFactory() throws NamingException, InvalidPropertyException {
+        if (ActivationCheck.isEmpty(connectionFactoryLookup)) {
+            return;
         }
+        Object found = BeanSource.lookUp("connection factory", connectionFactoryLookup);
+        if (!(found instanceof AccountSource own)) {
+            throw new InvalidPropertyException("not a connection factory of Epona: name one of Epona's adapter:"
+                    + " connectionFactoryLookup=" + connectionFactoryLookup + " class="
+                    + found.getClass().getName());
+        }
+        factory = own;
+    }
+
+    /** The broker and the user whose messages the bean gets. */
+    Account accountWithin(AccountSource parent) throws NamingException, InvalidPropertyException {
+        if (factory == null) {
+            lookUpFactory();
+        }
+        Account own = factory == null ? account() : account().or(factory.account());
         return own.or(parent.account()).orLocal();
     }
 
+    /** The client id of the bean's connection, or null. */
+    String connectionClientId() {
+        return ActivationCheck.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
+    }
+
+    /** A client id is exclusive, so among servers it can only qualify the subscription's name, as it does in Artemis. */
+    String subscriptionNameOr(String beanName) {
+        String name = ActivationCheck.isEmpty(subscriptionName) ? beanName : subscriptionName;
+        return isSharedAmongServers() && !ActivationCheck.isEmpty(clientId) ? clientId + "." + name : name;
+    }
+
+    private boolean isSharedAmongServers() {
+        return Boolean.TRUE.equals(shareSubscriptions) && !ActivationCheck.isEmpty(subscriptionName)
+                || ActivationCheck.is(subscriptionScope, ActivationCheck.CLUSTER);
+    }
+
     boolean isShared() {
-        return Boolean.TRUE.equals(sharedSubscription);
+        return Boolean.TRUE.equals(sharedSubscription) || isSharedAmongServers();
     }
 
     boolean isDurable() {
-        return ActivationCheck.DURABLE.equals(subscriptionDurability);
+        return ActivationCheck.is(subscriptionDurability, ActivationCheck.DURABLE);
+    }
+
+    /** Other providers' ways to share a subscription are ignored for a queue, as they are there. */
+    boolean needsTopic() {
+        return isDurable() || Boolean.TRUE.equals(sharedSubscription);
     }
 
     boolean isTopic() {
-        return ActivationCheck.TOPIC.equals(destinationType);
+        return ActivationCheck.is(destinationType, ActivationCheck.TOPIC);
     }
 
-    /** The name of the queue or topic at the broker. */
+    /** The JNDI name of the queue or topic or, if none is bound there, its name at the broker. */
     public String getDestination() {
         return destination;
     }
@@ -120,7 +145,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         destination = newDestination;
     }
 
-    /** The name of the queue or topic in the server's JNDI, instead of {@code destination}. */
+    /** The name of the queue or topic in the server's JNDI; takes precedence over {@code destination}. */
     public String getDestinationLookup() {
         return destinationLookup;
     }
@@ -290,5 +315,105 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     /** See {@link #getDeadLetterQueue}. */
     public void setDeadLetterQueue(String newDeadLetterQueue) {
         deadLetterQueue = newDeadLetterQueue;
+    }
+
+    /** Whether {@code destination} is looked up in JNDI first; true unless set. */
+    public Boolean getUseJNDI() {
+        return useJndi;
+    }
+
+    /** See {@link #getUseJNDI}. */
+    public void setUseJNDI(Boolean newUseJndi) {
+        useJndi = newUseJndi;
+    }
+
+    /** ActiveMQ Classic's name for {@link #getUseJNDI}. */
+    public Boolean getUseJndi() {
+        return useJndi;
+    }
+
+    /** See {@link #getUseJndi}. */
+    public void setUseJndi(Boolean newUseJndi) {
+        useJndi = newUseJndi;
+    }
+
+    /** Artemis's property: a named subscription is shared, also among servers that have the same client id. */
+    public Boolean getShareSubscriptions() {
+        return shareSubscriptions;
+    }
+
+    /** See {@link #getShareSubscriptions}. */
+    public void setShareSubscriptions(Boolean newShareSubscriptions) {
+        shareSubscriptions = newShareSubscriptions;
+    }
+
+    /** Open MQ's property: {@code Cluster} shares a subscription named after the bean, {@code Instance} does not. */
+    public String getSubscriptionScope() {
+        return subscriptionScope;
+    }
+
+    /** See {@link #getSubscriptionScope}. */
+    public void setSubscriptionScope(String newSubscriptionScope) {
+        subscriptionScope = newSubscriptionScope;
+    }
+
+    /** Artemis's name for {@link #getClientId}. */
+    public String getClientID() {
+        return clientId;
+    }
+
+    /** See {@link #getClientID}. */
+    public void setClientID(String newClientId) {
+        clientId = newClientId;
+    }
+
+    /** Artemis's name for {@link #getUserName}. */
+    public String getUser() {
+        return userName;
+    }
+
+    /** See {@link #getUser}. */
+    public void setUser(String newUserName) {
+        userName = newUserName;
+    }
+
+    /** Artemis's name for {@link #getMaxSessions}. */
+    public Integer getMaxSession() {
+        return maxSessions;
+    }
+
+    /** See {@link #getMaxSession}. */
+    public void setMaxSession(Integer newMaxSessions) {
+        maxSessions = newMaxSessions;
+    }
+
+    /** Open MQ's name for {@link #getMaxSessions}. */
+    public Integer getEndpointPoolMaxSize() {
+        return maxSessions;
+    }
+
+    /** See {@link #getEndpointPoolMaxSize}. */
+    public void setEndpointPoolMaxSize(Integer newMaxSessions) {
+        maxSessions = newMaxSessions;
+    }
+
+    /** ActiveMQ Classic's name for {@link #getRedeliveryDelayMs}. */
+    public Long getInitialRedeliveryDelay() {
+        return redeliveryDelayMs;
+    }
+
+    /** See {@link #getInitialRedeliveryDelay}. */
+    public void setInitialRedeliveryDelay(Long newRedeliveryDelayMs) {
+        redeliveryDelayMs = newRedeliveryDelayMs;
+    }
+
+    /** ActiveMQ Classic's property: one less than {@link #getMaxDeliveries}, so -1 means no limit. */
+    public Integer getMaximumRedeliveries() {
+        return maxDeliveries == null ? null : maxDeliveries - 1;
+    }
+
+    /** See {@link #getMaximumRedeliveries}. */
+    public void setMaximumRedeliveries(Integer redeliveries) {
+        maxDeliveries = redeliveries == null ? null : redeliveries + 1;
     }
 }

@@ -118,15 +118,17 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         }
     }
 
-    /** Returns at once: the bean gets messages as soon as there is a broker. */
+    /** Resolves the bean's JNDI names and connects in the background: the broker need not be running. */
     @Override
     public void endpointActivation(MessageEndpointFactory endpoints, ActivationSpec spec) throws ResourceException {
         if (!(spec instanceof EponaActivationSpec own)) {
             throw new NotSupportedException("activation spec is not Epona's: class=" + spec);
         }
-        ActivationCheck.checkDeclared(endpoints.getEndpointClass());
+        BeanDeclaration declared = BeanDeclaration.of(endpoints);
+        ActivationCheck.checkDeclared(declared, own);
         own.validate();
-        Activation bean = new Activation(this, endpoints, own);
+        Activation bean = new Activation(this, endpoints, own, declared);
+        bean.resolve();
         beans.put(new Bean(endpoints, own), bean);
         bean.start();
     }

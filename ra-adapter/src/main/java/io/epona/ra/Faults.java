@@ -1,5 +1,6 @@
 package io.epona.ra;
 
+import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import org.slf4j.Logger;
@@ -31,8 +32,19 @@ final class Faults {
         }
         if (++count >= nextTold) {
             nextTold *= 10;
-            LOG.warn("{}: bean={} times={} cause={}", problem, bean, count, cause.getMessage());
+            LOG.warn("{}: bean={} times={} cause={}{}", problem, bean, count, cause.getMessage(), remedy(cause));
         }
+    }
+
+    private static String remedy(Exception cause) {
+        String code = kind(cause);
+        if (ErrorCode.CONNECT_FAILED.label().equals(code)) {
+            return "; start the broker, or correct url of the resource adapter or the bean";
+        } else if (ErrorCode.AUTHENTICATION_FAILED.label().equals(code)
+                || ErrorCode.AUTHENTICATION_REQUIRED.label().equals(code)) {
+            return "; correct userName and password of the resource adapter or the bean";
+        }
+        return "";
     }
 
     private static String kind(Exception cause) {

@@ -1,6 +1,7 @@
 package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,13 +35,21 @@ class ActivationCheckTest {
     }
 
     @Test
-    void shouldRefuseABeanWithoutADestinationOrWithTwo() {
-        assertRefused("destinationLookup");
+    void shouldAcceptTheSpellingsOfOtherProviders() {
+        spec.setDestinationType("javax.jms.Topic");
+        spec.setAcknowledgeMode("AUTO_ACKNOWLEDGE");
+        spec.setSubscriptionDurability("durable");
+        spec.setSubscriptionName("desk");
+        spec.setEndpointPoolMaxSize(3);
+        spec.setMaximumRedeliveries(-1);
+        spec.setInitialRedeliveryDelay(500L);
 
-        spec.setDestination("in");
-        spec.setDestinationLookup("jms/in");
+        assertDoesNotThrow(spec::validate);
 
-        assertRefused("destination", "destinationLookup");
+        assertTrue(spec.isTopic() && spec.isDurable());
+        assertEquals(3, spec.getMaxSessions());
+        assertEquals(0, spec.getMaxDeliveries());
+        assertEquals(500, spec.getRedeliveryDelayMs());
     }
 
     @Test
@@ -61,28 +70,25 @@ class ActivationCheckTest {
     @Test
     void shouldNameTheNearestValueThatExists() {
         spec.setDestination("in");
-        spec.setDestinationType("javax.jms.Topic");
+        spec.setDestinationType("jakarta.jms.Topics");
 
         assertRefused("destinationType", "nearest=jakarta.jms.Topic");
     }
 
     @Test
-    void shouldRefuseASubscriptionWithoutANameOrAClient() {
+    void shouldRefuseASubscriptionWithoutAName() {
         spec.setDestination("news");
         spec.setDestinationType("jakarta.jms.Topic");
         spec.setSubscriptionDurability("Durable");
         assertRefused("subscriptionName");
 
         spec.setSubscriptionName("desk");
-        assertRefused("clientId", "sharedSubscription");
-
-        spec.setSharedSubscription(true);
         assertDoesNotThrow(spec::validate);
     }
 
     @Test
     void shouldRefuseASubscriptionToAQueue() {
-        spec.setDestination("in");
+        spec.setDestinationType("jakarta.jms.Queue");
         spec.setSubscriptionDurability("Durable");
 
         assertRefused("destinationType=jakarta.jms.Queue", "subscriptionDurability=Durable");
@@ -90,12 +96,31 @@ class ActivationCheckTest {
 
     @Test
     void shouldNameThePropertyThatTheServerWouldDropSilently() {
-        assertRefused(
-                () -> ActivationCheck.checkDeclared(Misspelt.class), "property=maxSession ", "nearest=maxSessions");
-        assertDoesNotThrow(() -> ActivationCheck.checkDeclared(Plain.class));
+        assertRefused(() -> checkDeclared(Misspelt.class), "property=mesageSelector ", "nearest=messageSelector");
+        assertDoesNotThrow(() -> checkDeclared(Plain.class));
     }
 
-    @MessageDriven(activationConfig = @ActivationConfigProperty(propertyName = "maxSession", propertyValue = "3"))
+    @Test
+    void shouldAcceptAnotherCaseOnlyIfTheServerHasAppliedTheProperty() {
+        assertRefused(() -> checkDeclared(Capitalized.class), "property=MessageSelector ", "nearest=messageSelector");
+
+        spec.setMessageSelector("urgent");
+
+        assertDoesNotThrow(() -> checkDeclared(Capitalized.class));
+    }
+
+    private void checkDeclared(Class<?> type) throws InvalidPropertyException {
+        Bean bean = new Bean(null, 1, message -> {});
+        bean.declare(type, "test");
+        ActivationCheck.checkDeclared(BeanDeclaration.of(bean), spec);
+    }
+
+    @MessageDriven(
+            activationConfig = @ActivationConfigProperty(propertyName = "MessageSelector", propertyValue = "urgent"))
+    static final class Capitalized {}
+
+    @MessageDriven(
+            activationConfig = @ActivationConfigProperty(propertyName = "mesageSelector", propertyValue = "urgent"))
     static final class Misspelt implements MessageListener {
         @Override
         public void onMessage(Message message) {}

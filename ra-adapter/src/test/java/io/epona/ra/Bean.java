@@ -21,6 +21,8 @@ final class Bean implements MessageEndpointFactory {
     private final Code code;
     private final AtomicInteger instances = new AtomicInteger();
     private volatile XAResource newest;
+    private Class<?> type = Bean.class;
+    private String activationName = "test";
 
     /** The application's part. */
     interface Code {
@@ -32,6 +34,12 @@ final class Bean implements MessageEndpointFactory {
         this.transactions = transactions;
         this.instanceLimit = instanceLimit;
         this.code = code;
+    }
+
+    /** Sets what the server reports about the bean. */
+    void declare(Class<?> beanClass, String name) {
+        type = beanClass;
+        activationName = name;
     }
 
     int instances() {
@@ -65,12 +73,12 @@ final class Bean implements MessageEndpointFactory {
 
     @Override
     public String getActivationName() {
-        return "test";
+        return activationName;
     }
 
     @Override
     public Class<?> getEndpointClass() {
-        return Bean.class;
+        return type;
     }
 
     private final class Instance implements MessageEndpoint, MessageListener {
