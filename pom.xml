@@ -32,6 +32,7 @@
     <modules>
         <module>bom</module>
         <module>test-support</module>
+        <module>shaded</module>
         <module>buffer</module>
         <module>journal</module>
         <module>jms-provider/protocol</module>
@@ -88,18 +89,16 @@
     <dependencyManagement>
         <dependencies>
             <dependency>
-                <groupId>io.netty</groupId>
-                <artifactId>netty-bom</artifactId>
-                <version>${netty.version}</version>
-                <type>pom</type>
-                <scope>import</scope>
-            </dependency>
-            <dependency>
                 <groupId>org.junit</groupId>
                 <artifactId>junit-bom</artifactId>
                 <version>${junit.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-shaded</artifactId>
+                <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.epona</groupId>
@@ -252,6 +251,11 @@
                     <version>3.7.1</version>
                 </plugin>
                 <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-shade-plugin</artifactId>
+                    <version>3.6.1</version>
+                </plugin>
+                <plugin>
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>build-helper-maven-plugin</artifactId>
                     <version>3.6.1</version>
@@ -322,6 +326,8 @@
                                         <jvmarg value="-Dsbe.xinclude.aware=false" />
                                         <arg value="${project.basedir}/src/main/resources/sbe/${epona.sbe.schema}" />
                                     </java>
+                                    <!-- The codecs use a constant that older versions of Agrona lack. -->
+                                    <replace dir="${project.build.directory}/generated-sources/sbe" token=" org.agrona.collections." value=" io.epona.shaded.org.agrona.collections." unless:set="sbe.uptodate" xmlns:unless="ant:unless" />
                                     <touch file="${project.build.directory}/generated-sources/sbe/.generated" />
                                 </target>
                             </configuration>

@@ -33,6 +33,11 @@
         <dependencies>
             <dependency>
                 <groupId>io.epona</groupId>
+                <artifactId>epona-shaded</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
                 <artifactId>epona-buffer</artifactId>
                 <version>${project.version}</version>
             </dependency>

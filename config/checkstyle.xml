@@ -49,6 +49,8 @@
         <!-- Hashtable is left out: the interfaces of JNDI have it. -->
         <module name="IllegalImport">
             <property name="illegalClasses" value="java.util.Vector" />
+            <!-- Import Netty and the collections from io.epona.shaded. -->
+            <property name="illegalPkgs" value="sun, io.netty, org.agrona.collections" />
         </module>
         <module name="AvoidStarImport" />
         <module name="UnusedImports" />

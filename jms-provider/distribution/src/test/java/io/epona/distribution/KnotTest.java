@@ -44,6 +44,7 @@ class KnotTest {
     static void importClasses() {
         for (JavaClass each : new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/io/epona/shaded/"))
                 .importPackages("io.epona")) {
             if (!GENERATED.contains(each.getPackageName())
                     && !each.getSimpleName().equals("package-info")) {

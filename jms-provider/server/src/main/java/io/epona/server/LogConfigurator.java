@@ -106,5 +106,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     public static void setLevel(LogLevel level) {
         Logger epona = (Logger) LoggerFactory.getLogger("io.epona");
         epona.setLevel(Level.valueOf(level.name().toLowerCase(Locale.ROOT)));
+        // The relocated Netty would inherit the level, and flood a debug log.
+        ((Logger) LoggerFactory.getLogger("io.epona.shaded")).setLevel(Level.WARN);
     }
 }

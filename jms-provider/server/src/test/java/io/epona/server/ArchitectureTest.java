@@ -37,6 +37,8 @@ class ArchitectureTest {
     private static final String CLIENT = "io.epona.jms..";
     private static final String BROKER = "io.epona.broker..";
     private static final String TRANSPORT = "io.epona.broker.transport..";
+    private static final String SHADED = "io.epona.shaded..";
+    private static final String NETTY = "io.epona.shaded.io.netty..";
 
     private static final String[] GENERATED = {
         "io.epona.protocol.wire..", "io.epona.broker.effects..", "io.epona.journal.codec.."
@@ -58,7 +60,9 @@ class ArchitectureTest {
     static void importClasses() {
         epona = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.epona");
+                .withImportOption(location -> !location.contains("/io/epona/shaded/"))
+                .importPackages("io.epona")
+                .that(not(resideInAPackage(SHADED)));
     }
 
     @Test
@@ -92,7 +96,7 @@ class ArchitectureTest {
                 .that(resideInAPackage(BROKER).and(not(resideInAPackage(TRANSPORT))))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.netty..", "io.aeron..", "java.net.http..", "com.sun.net.httpserver.."));
+                .resideInAnyPackage(NETTY, "io.aeron..", "java.net.http..", "com.sun.net.httpserver.."));
     }
 
     @Test
@@ -169,9 +173,10 @@ class ArchitectureTest {
 
     /** Of Epona, the layer may use itself and those named; what others it uses is not this rule's business. */
     private static ArchRule onlyDependOn(String layer, String... lower) {
-        String[] allowed = new String[lower.length + 1];
+        String[] allowed = new String[lower.length + 2];
         allowed[0] = layer;
-        System.arraycopy(lower, 0, allowed, 1, lower.length);
+        allowed[1] = SHADED;
+        System.arraycopy(lower, 0, allowed, 2, lower.length);
         return classes()
                 .that()
                 .resideInAPackage(layer)

@@ -26,11 +26,11 @@ import io.epona.broker.store.ReturnWriter;
 import io.epona.broker.store.ReturnedMessages;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Removes messages of a queue, or moves them to another. One request does a limited number, in a task of the loop of its own,

@@ -24,6 +24,7 @@ import io.epona.broker.selector.PropertyReader;
 import io.epona.broker.store.MessageRecord;
 import io.epona.broker.users.Scope;
 import io.epona.journal.RecordView;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -33,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Follows one message through the log, with the copies that were made of it: they have its id. In between it tells what the broker

@@ -9,9 +9,9 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.Durability;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */

@@ -14,10 +14,10 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

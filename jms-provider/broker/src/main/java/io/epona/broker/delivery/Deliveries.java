@@ -17,6 +17,8 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;
 import io.epona.journal.Journal;
 import io.epona.protocol.transport.FreshQueue;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,8 +27,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.agrona.collections.LongArrayList;
-import org.agrona.collections.LongArrayQueue;
 import org.agrona.concurrent.EpochClock;
 
 /** Hands messages out, and takes them off the books when they are done with. */

@@ -5,10 +5,10 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.Tracking.Trace;
 import io.epona.journal.Journal;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.EpochClock;
 
 /**

@@ -6,7 +6,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.Rescheduling;
 import io.epona.broker.store.EffectWriter;
 import io.epona.protocol.Durability;
-import org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
  * Takes messages that have expired out of one queue at a time, and tells the journal of all of them together: a restart

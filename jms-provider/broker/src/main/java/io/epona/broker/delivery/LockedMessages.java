@@ -3,9 +3,9 @@ package io.epona.broker.delivery;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
-import org.agrona.collections.LongArrayList;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Messages of one queue that a branch has consumed, and which stay locked there; in columns, as they may be very many.

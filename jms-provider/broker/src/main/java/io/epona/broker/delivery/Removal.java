@@ -7,7 +7,7 @@ import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.LogReferences;
 import io.epona.broker.store.MessageMemory;
-import org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Takes messages off the books when they are done with. */
 public final class Removal {

@@ -9,8 +9,8 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.ReturnWriter;
 import io.epona.broker.store.ReturnedMessages;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.SplittableRandom;
-import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 
 /**

@@ -10,13 +10,13 @@ import io.epona.broker.queue.EntryVisitor;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueName;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongArrayQueue;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.Long2LongHashMap;
-import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongArrayQueue;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Sorts the messages of one queue into {@link Backlog}s, and finds those that newer values replace. It observes the queue itself,

@@ -9,6 +9,8 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.Recorded;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
-import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.Long2LongHashMap;
 
 /** The queues, topics and durable subscriptions that exist. They are created on first use, unless that is turned off. */
 public final class Destinations implements Recorded {

@@ -9,6 +9,8 @@ import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.HistoryEffects;
 import io.epona.broker.store.Recorded;
 import io.epona.journal.Journal;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,8 +20,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /**
  * What happened to messages in the log after they were written, as far as a reader of history must know it in advance: they were

@@ -3,6 +3,7 @@ package io.epona.broker.index;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DiskFile;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.agrona.collections.LongArrayList;
 
 /**
  * A piece of an index file: entries in the order of their keys, in blocks, with the first key of each block in front. An entry is a

@@ -4,13 +4,13 @@ import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.RecordView;
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.collections.IntArrayList;
 
 /**
  * Writes indexes of segments, on a thread that has nothing else to do. It takes an eighth of a processor at most, since others need

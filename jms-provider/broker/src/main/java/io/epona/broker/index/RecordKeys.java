@@ -9,8 +9,8 @@ import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.selector.Fingerprints;
 import io.epona.broker.store.MessageRecord;
 import io.epona.journal.RecordView;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
 
 /** The keys under which an index has a record: fingerprints of what a message says, and of which messages others speak. */
 final class RecordKeys {

@@ -4,13 +4,13 @@ import io.epona.broker.index.Sought.Clause;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /** The index of one segment, in a file beside it. Used by one thread at a time; blocks while it reads. */
 final class SegmentIndex implements Closeable {

@@ -3,12 +3,12 @@ package io.epona.broker.index;
 import io.epona.broker.selector.Equality;
 import io.epona.broker.selector.Fingerprints;
 import io.epona.broker.selector.Selector;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.agrona.collections.IntArrayList;
 
 /**
  * What the records of a search have in common: of each clause one of its keys. An index looks for the rarest clause alone, since

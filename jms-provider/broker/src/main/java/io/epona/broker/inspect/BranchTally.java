@@ -1,10 +1,10 @@
 package io.epona.broker.inspect;
 
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.Long2LongHashMap;
 
 /** Adds up the effects of distributed transactions: which are in doubt, and what they take of the log. */
 final class BranchTally {

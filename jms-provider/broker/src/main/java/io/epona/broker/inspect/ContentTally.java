@@ -1,5 +1,6 @@
 package io.epona.broker.inspect;
 
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Adds up the effects of a journal: what is in which queue, and which messages are still needed. The log may begin

@@ -1,8 +1,8 @@
 package io.epona.broker.inspect;
 
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.HashMap;
 import java.util.Map;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /** Adds up what large transactions have sent and is in no queue: not yet, or never if they were not committed. */
 final class PendingTally {

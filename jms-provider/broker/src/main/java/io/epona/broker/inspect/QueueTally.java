@@ -1,8 +1,8 @@
 package io.epona.broker.inspect;
 
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
-import org.agrona.collections.Long2LongHashMap;
-import org.agrona.collections.LongHashSet;
 
 /** What a journal says of one queue or durable subscription. */
 public final class QueueTally {

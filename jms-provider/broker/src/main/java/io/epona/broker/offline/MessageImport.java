@@ -8,10 +8,10 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.protocol.Durability;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Puts messages into the journal of a broker that does not run, just as if it had received them, with new numbers. Creates

@@ -16,7 +16,7 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
-import org.agrona.collections.Long2LongHashMap;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 
 /**
  * Reads the log for persistent messages that came after another one, whether anybody still has them or not, in the order of

@@ -13,10 +13,10 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.store.MessageRewriter;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /**
  * One seek of a durable subscription: merges the topic's history into what the subscription has, in short tasks.

@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * Which consumer of a queue has which group. A group is at one consumer as long as that has messages of it in flight, and

@@ -1,7 +1,7 @@
 package io.epona.broker.queue;
 
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
-import org.agrona.collections.LongHashSet;
 
 /** A binary heap of longs, the smallest on top, each of them once. */
 final class LongHeap {

@@ -19,11 +19,11 @@ import io.epona.broker.transaction.BranchStore;
 import io.epona.broker.transaction.BranchWork;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.protocol.BranchXid;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,10 +1,10 @@
 package io.epona.broker.recovery;
 
 import io.epona.journal.JournalSegment;
+import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.agrona.collections.Long2LongCounterMap;
 
 /** Counts references to the segments of a log that is only read. */
 final class InspectedLog implements JournalSegment.References {

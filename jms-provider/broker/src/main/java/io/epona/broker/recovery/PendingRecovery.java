@@ -16,13 +16,13 @@ import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.LargeTransaction.Part;
 import io.epona.broker.transaction.LargeTransactions;
 import io.epona.broker.transaction.PendingWalk;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Restores large transactions from the effects in the journal: those in progress, and what others have put into queues.

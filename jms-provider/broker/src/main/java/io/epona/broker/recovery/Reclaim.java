@@ -15,12 +15,12 @@ import io.epona.broker.transaction.LargeTransaction;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.timing.FlightRecording;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -47,12 +47,12 @@ import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

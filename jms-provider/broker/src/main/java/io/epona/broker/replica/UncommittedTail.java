@@ -4,9 +4,9 @@ import io.epona.broker.store.LogStart;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.RecordView;
+import io.epona.shaded.org.agrona.collections.IntHashSet;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.IntHashSet;
 
 /**
  * The records behind the last complete batch of a journal that was just opened. After a crash they are the start of the next

@@ -3,11 +3,11 @@ package io.epona.broker.selector;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
 import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.IntArrayList;
 
 /**
  * Short numbers for the values of fields: where a selector takes two values for equal, they have a fingerprint in common. Those

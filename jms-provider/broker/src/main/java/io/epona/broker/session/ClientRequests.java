@@ -31,10 +31,10 @@ import io.epona.protocol.wire.RecoverDecoder;
 import io.epona.protocol.wire.ResumeCompleteDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import io.epona.protocol.wire.UnsubscribeDecoder;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.LongArrayList;
 
 /** Decodes what an introduced client says, and has it done. */
 public final class ClientRequests {

@@ -21,12 +21,12 @@ import io.epona.broker.transaction.Branches;
 import io.epona.broker.transaction.Range;
 import io.epona.broker.transaction.Transaction;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.LongArrayList;
 
 /** A session of a client: what it sends, and what its transaction and its acknowledgements do. */
 final class ClientSession implements BranchMember, Confirmations.Listener, HeldWork.Doer {

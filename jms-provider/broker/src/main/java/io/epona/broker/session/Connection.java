@@ -15,6 +15,9 @@ import io.epona.broker.users.Right;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -22,9 +25,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.agrona.collections.Int2IntCounterMap;
-import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.Long2LongHashMap;
 
 /**
  * A connection of a client, over all the sockets that carry it one after the other. Between two sockets it is detached,

@@ -25,7 +25,7 @@ import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
-import org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Opens consumers, anew or resumed, and deletes durable subscriptions. */
 public final class ConsumerRequests {

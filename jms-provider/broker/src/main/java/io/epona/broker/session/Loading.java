@@ -3,7 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.delivery.Returns;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.LoadDecoder;
-import org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
  * Moves deliveries from a consumer to another session of the same connection, which settles them from then on: what a

@@ -24,10 +24,10 @@ import io.epona.protocol.wire.SendConfirmedEncoder;
 import io.epona.protocol.wire.SendRejectedEncoder;
 import io.epona.protocol.wire.SessionOpenedEncoder;
 import io.epona.protocol.wire.WelcomeEncoder;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.LongArrayList;
 
 /** Encodes what the broker says. */
 public final class OutgoingFrames {

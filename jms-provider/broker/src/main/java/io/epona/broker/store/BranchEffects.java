@@ -10,9 +10,9 @@ import io.epona.broker.effects.BranchSentEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.BranchXid;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.LongArrayList;
 
 /** Encodes the effects of distributed transactions' branches, by way of an {@link EffectWriter}. */
 public final class BranchEffects {

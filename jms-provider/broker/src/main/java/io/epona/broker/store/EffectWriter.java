@@ -22,12 +22,12 @@ import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Encodes effects straight into the journal's write buffer, or into a checkpoint. Every effect is a group of its own

@@ -5,9 +5,9 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessageRelocatedEncoder;
 import io.epona.broker.store.EffectWriter.Origin;
 import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /** Claims and encodes the effects that put a message into queues; the {@link EffectWriter} commits them. */
 final class MessageEffects {

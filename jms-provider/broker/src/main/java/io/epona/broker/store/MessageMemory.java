@@ -2,12 +2,12 @@ package io.epona.broker.store;
 
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import org.agrona.collections.Long2LongCounterMap;
 
 /**
  * Messages that are in memory and nowhere else: non-persistent ones, and those of open transactions. Each is in a slot with

@@ -4,9 +4,9 @@ import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryGroup;
 import io.epona.broker.queue.EntryTraits;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.LongArrayList;
 
 /**
  * A run of entries of a queue in few bytes, for a checkpoint. Of each entry: how much its number is greater than the

@@ -6,8 +6,8 @@ import io.epona.broker.effects.PendingCommittedEncoder;
 import io.epona.broker.effects.PendingIndexedEncoder;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.IntArrayList;
 
 /** Encodes the effects of large transactions, by way of an {@link EffectWriter}. */
 public final class PendingEffects {

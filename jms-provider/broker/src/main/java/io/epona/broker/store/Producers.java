@@ -1,13 +1,13 @@
 package io.epona.broker.store;
 
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * How far each producer got: the last sequence that was appended, and which ones up to it were refused. A repetition of a

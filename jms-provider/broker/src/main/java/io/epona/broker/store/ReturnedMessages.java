@@ -1,7 +1,7 @@
 package io.epona.broker.store;
 
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Messages of one queue that came back together, for {@link ReturnWriter}. Not thread-safe. */
 public final class ReturnedMessages {

@@ -5,13 +5,13 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueAudit;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.References;
+import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.Long2LongCounterMap;
-import org.agrona.collections.LongArrayList;
 
 /**
  * One run of the audit: every owner of references adds what it holds, queues first, and {@link #finish} compares the recomputed

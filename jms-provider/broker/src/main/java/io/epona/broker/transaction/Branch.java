@@ -5,10 +5,10 @@ import io.epona.broker.delivery.Returns;
 import io.epona.broker.store.BranchEffects.Origin;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.agrona.collections.LongArrayList;
 
 /** A branch of a distributed transaction, from its start to the answer that ends it. */
 public final class Branch {

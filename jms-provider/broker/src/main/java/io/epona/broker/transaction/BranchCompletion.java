@@ -16,11 +16,11 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import javax.transaction.xa.XAException;
-import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

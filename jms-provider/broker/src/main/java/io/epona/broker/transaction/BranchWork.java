@@ -13,13 +13,13 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageMemory;
 import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.agrona.collections.LongArrayList;
 
 /**
  * What the parts of a branch have done so far: the messages that they sent, which are in memory or in the journal and

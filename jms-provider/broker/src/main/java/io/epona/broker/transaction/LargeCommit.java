@@ -12,12 +12,12 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.PendingEffects;
 import io.epona.broker.transaction.LargeTransaction.Part;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Lets a large transaction take effect: its messages get numbers and come into the queues that are to have them, from

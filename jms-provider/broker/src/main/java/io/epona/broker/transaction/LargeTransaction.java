@@ -3,9 +3,9 @@ package io.epona.broker.transaction;
 import io.epona.broker.destination.Target;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.StateAudit;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * The sends of a transaction in progress that are too many for memory. They are in the journal, and nobody sees them; in

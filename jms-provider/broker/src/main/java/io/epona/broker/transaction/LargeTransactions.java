@@ -21,13 +21,13 @@ import io.epona.broker.store.PendingEffects.PendingFields;
 import io.epona.broker.store.Recorded;
 import io.epona.broker.store.StateAudit;
 import io.epona.broker.transaction.LargeTransaction.Part;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.agrona.collections.IntArrayList;
-import org.agrona.collections.Long2LongHashMap;
-import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 
 /**
  * The large transactions in progress. Their messages are written to the journal as they are sent, and nobody sees them.

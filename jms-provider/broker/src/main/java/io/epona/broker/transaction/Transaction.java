@@ -10,12 +10,12 @@ import io.epona.broker.store.MessageMemory;
 import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.agrona.collections.LongArrayList;
 
 /** The sends of a session's transaction in progress: in memory, or in the journal if they are too many for that. */
 public final class Transaction {

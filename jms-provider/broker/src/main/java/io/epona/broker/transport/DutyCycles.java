@@ -1,6 +1,6 @@
 package io.epona.broker.transport;
 
-import io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**

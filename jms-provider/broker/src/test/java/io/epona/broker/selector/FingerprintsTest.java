@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a selector finds, its fingerprints find. */

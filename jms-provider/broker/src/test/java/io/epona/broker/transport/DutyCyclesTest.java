@@ -2,14 +2,14 @@ package io.epona.broker.transport;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.epona.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.ChannelInitializer;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoopGroup;
+import io.epona.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.epona.shaded.io.netty.channel.nio.NioIoHandler;
+import io.epona.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.scram.ScramClient;
 import io.epona.protocol.scram.ScramException;
 import io.epona.protocol.transport.Transports;
-import io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoop;
 
 /** One socket's proof that both sides know the user. Event loop only. */
 final class Authentication {

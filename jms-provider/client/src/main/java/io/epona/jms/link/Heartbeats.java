@@ -3,8 +3,8 @@ package io.epona.jms.link;
 import io.epona.jms.session.Failure;
 import io.epona.jms.session.FrameWriter;
 import io.epona.protocol.ErrorCode;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Keeps a quiet socket alive, and ends one on which nothing comes any more. Event loop only. */

@@ -11,7 +11,7 @@ import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.wire.WelcomeDecoder;
-import io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.Set;

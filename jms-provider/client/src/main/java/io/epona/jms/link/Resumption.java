@@ -2,8 +2,8 @@ package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 

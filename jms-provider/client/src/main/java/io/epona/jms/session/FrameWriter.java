@@ -9,7 +9,7 @@ import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.SendEncoder;
-import io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;

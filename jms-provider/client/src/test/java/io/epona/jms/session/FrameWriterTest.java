@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.Transports;
-import io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;

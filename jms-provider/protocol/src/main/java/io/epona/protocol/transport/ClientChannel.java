@@ -1,8 +1,8 @@
 package io.epona.protocol.transport;
 
-import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

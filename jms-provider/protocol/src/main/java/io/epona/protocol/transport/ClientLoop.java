@@ -1,9 +1,9 @@
 package io.epona.protocol.transport;
 
-import io.netty.channel.IoHandlerContext;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.epona.shaded.io.netty.channel.IoHandlerContext;
+import io.epona.shaded.io.netty.channel.SingleThreadIoEventLoop;
+import io.epona.shaded.io.netty.channel.nio.NioIoHandler;
+import io.epona.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.epona.protocol.transport;
 
-import io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Function;
 

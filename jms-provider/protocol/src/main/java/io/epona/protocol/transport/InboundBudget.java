@@ -1,6 +1,6 @@
 package io.epona.protocol.transport;
 
-import io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

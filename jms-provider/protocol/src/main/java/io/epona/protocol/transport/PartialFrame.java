@@ -1,8 +1,8 @@
 package io.epona.protocol.transport;
 
 import io.epona.protocol.Protocol;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 
 /** The received part of a socket's current frame, if that spans several reads. Event loop only. */
 final class PartialFrame {

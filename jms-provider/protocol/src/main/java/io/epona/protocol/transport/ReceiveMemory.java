@@ -1,8 +1,8 @@
 package io.epona.protocol.transport;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
+import io.epona.shaded.io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /** Has the sockets of a loop read into its {@link FrameMemory}, since the thread that reads may be the application's. */
 final class ReceiveMemory extends DefaultMaxMessagesRecvByteBufAllocator {

@@ -1,8 +1,8 @@
 package io.epona.protocol.transport;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelOutboundBuffer;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 
 /** What was written to a socket and has not reached the kernel. Event loop only. */
 final class SocketBacklog implements OutboundBudget.Backlog, ChannelOutboundBuffer.MessageProcessor {

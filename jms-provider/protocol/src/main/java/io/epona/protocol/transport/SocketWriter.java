@@ -1,11 +1,11 @@
 package io.epona.protocol.transport;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
+import io.epona.shaded.io.netty.buffer.Unpooled;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.ChannelFuture;
+import io.epona.shaded.io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 

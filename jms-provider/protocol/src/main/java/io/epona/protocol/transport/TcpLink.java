@@ -2,7 +2,7 @@ package io.epona.protocol.transport;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;

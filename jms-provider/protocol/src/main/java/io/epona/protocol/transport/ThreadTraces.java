@@ -1,7 +1,7 @@
 package io.epona.protocol.transport;
 
-import io.netty.util.concurrent.FastThreadLocal;
-import io.netty.util.internal.InternalThreadLocalMap;
+import io.epona.shaded.io.netty.util.concurrent.FastThreadLocal;
+import io.epona.shaded.io.netty.util.internal.InternalThreadLocalMap;
 
 /**
  * What Netty leaves in the thread-locals of an application's thread. A server's threads outlive its applications, and one

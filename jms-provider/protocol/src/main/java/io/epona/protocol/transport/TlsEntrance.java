@@ -2,10 +2,10 @@ package io.epona.protocol.transport;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslHandler;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
+import io.epona.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import io.epona.shaded.io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 

@@ -1,10 +1,10 @@
 package io.epona.protocol.transport;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Promise;
+import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
+import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.epona.shaded.io.netty.handler.ssl.SslHandler;
+import io.epona.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.epona.shaded.io.netty.util.concurrent.Promise;
 import javax.net.ssl.SSLException;
 
 /** Stands at the end of a socket that a client has connected until the handshake of TLS is done; only then frames may go. */

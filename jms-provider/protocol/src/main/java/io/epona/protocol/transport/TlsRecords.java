@@ -1,6 +1,6 @@
 package io.epona.protocol.transport;
 
-import io.netty.handler.ssl.NotSslRecordException;
+import io.epona.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 

@@ -1,7 +1,7 @@
 package io.epona.protocol.transport;
 
-import io.netty.channel.EventLoop;
-import io.netty.util.internal.PlatformDependent;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.util.internal.PlatformDependent;
 
 /** The file descriptors and the direct memory that all accepted sockets of an event loop may use. Event loop only. */
 public final class TransportBudgets {

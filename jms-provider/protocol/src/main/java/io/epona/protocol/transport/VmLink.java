@@ -2,8 +2,8 @@ package io.epona.protocol.transport;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.ErrorCode;
-import io.netty.channel.EventLoopGroup;
+import io.epona.shaded.io.netty.channel.EventLoopGroup;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;

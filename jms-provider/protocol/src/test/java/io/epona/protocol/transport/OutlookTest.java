@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.EventLoopGroup;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;

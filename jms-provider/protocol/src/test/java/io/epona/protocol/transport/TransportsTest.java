@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.Protocol;
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.EventLoopGroup;
+import io.epona.shaded.io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;

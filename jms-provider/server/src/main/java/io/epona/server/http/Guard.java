@@ -1,6 +1,6 @@
 package io.epona.server.http;
 
-import io.netty.handler.codec.http.HttpHeaders;
+import io.epona.shaded.io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;

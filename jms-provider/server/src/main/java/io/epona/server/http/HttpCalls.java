@@ -1,16 +1,16 @@
 package io.epona.server.http;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.timeout.IdleStateEvent;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
+import io.epona.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.epona.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.epona.shaded.io.netty.channel.socket.DuplexChannel;
+import io.epona.shaded.io.netty.handler.codec.TooLongFrameException;
+import io.epona.shaded.io.netty.handler.codec.http.DefaultHttpRequest;
+import io.epona.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.epona.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.epona.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
+import io.epona.shaded.io.netty.handler.timeout.IdleStateEvent;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.epona.server.http;
 
 import io.epona.server.shell.ErrorLine;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
+import io.epona.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.epona.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.epona.shaded.io.netty.handler.codec.http.HttpRequest;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.EnumMap;

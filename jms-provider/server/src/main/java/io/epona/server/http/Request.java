@@ -1,7 +1,7 @@
 package io.epona.server.http;
 
 import io.epona.broker.replica.ClusterView;
-import io.netty.handler.codec.http.HttpHeaders;
+import io.epona.shaded.io.netty.handler.codec.http.HttpHeaders;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

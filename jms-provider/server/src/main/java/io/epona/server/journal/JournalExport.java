@@ -10,6 +10,7 @@ import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Progress;
 import io.epona.server.text.Json;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Prints the live messages of a journal, destination by destination. Reads it once to learn where they are, and then each

@@ -125,7 +125,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
 
     /** An application with a broker of its own. */
     public static final class Embedding implements BiConsumer<String, Runnable> {
-        private static final String NO_NATIVE = "io.netty.transport.noNative";
+        private static final String NO_NATIVE = "io.epona.shaded.io.netty.transport.noNative";
 
         @Override
         public void accept(String uri, Runnable whileConnected) {

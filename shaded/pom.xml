@@ -1,0 +1,198 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>io.epona</groupId>
+        <artifactId>epona-parent</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+    </parent>
+
+    <artifactId>epona-shaded</artifactId>
+    <name>Epona shaded libraries</name>
+    <description>Netty and Agrona's collections, relocated to io.epona.shaded so that they cannot conflict with an application's.</description>
+
+    <properties>
+        <relocated.jar>${project.build.directory}/relocated-${netty.version}-${agrona.version}.jar</relocated.jar>
+    </properties>
+
+    <!-- All optional: they are inside this jar, so no dependent may inherit them. -->
+    <dependencies>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-handler</artifactId>
+            <version>${netty.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-http</artifactId>
+            <version>${netty.version}</version>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>netty-codec-compression</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-native-epoll</artifactId>
+            <version>${netty.version}</version>
+            <classifier>linux-x86_64</classifier>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-native-epoll</artifactId>
+            <version>${netty.version}</version>
+            <classifier>linux-aarch_64</classifier>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>org.agrona</groupId>
+            <artifactId>agrona</artifactId>
+            <optional>true</optional>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <resources>
+            <resource>
+                <directory>src/main/resources</directory>
+                <filtering>true</filtering>
+            </resource>
+            <resource>
+                <directory>${epona.root}</directory>
+                <targetPath>META-INF</targetPath>
+                <includes>
+                    <include>LICENSE</include>
+                </includes>
+            </resource>
+        </resources>
+        <plugins>
+            <!-- The relocated classes are unpacked into target/classes before the compile phase, so that other modules can
+                 use them in a build that packages nothing. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>generate-sbe-codecs</id>
+                        <phase>none</phase>
+                    </execution>
+                    <execution>
+                        <id>check-relocated-classes</id>
+                        <phase>initialize</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <exportAntProperties>true</exportAntProperties>
+                            <target>
+                                <condition property="relocated.uptodate" else="false">
+                                    <uptodate srcfile="${project.basedir}/pom.xml" targetfile="${relocated.jar}" />
+                                </condition>
+                                <delete unless:true="${relocated.uptodate}" xmlns:unless="ant:unless">
+                                    <fileset dir="${project.build.directory}" includes="relocated-*.jar,classes/**" erroronmissingdir="false" />
+                                </delete>
+                            </target>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>unpack-relocated-classes</id>
+                        <phase>process-resources</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <unzip src="${relocated.jar}" dest="${project.build.outputDirectory}" overwrite="false">
+                                    <!-- Netty derives the name of its native library from the prefix of its package. -->
+                                    <firstmatchmapper>
+                                        <globmapper from="META-INF/native/libnetty*" to="META-INF/native/libio_epona_shaded_netty*" />
+                                        <globmapper from="*" to="*" />
+                                    </firstmatchmapper>
+                                    <patternset includes="**/*.class,**/*.so" />
+                                </unzip>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-shade-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>relocate</id>
+                        <phase>generate-resources</phase>
+                        <goals>
+                            <goal>shade</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${relocated.uptodate}</skip>
+                            <outputFile>${relocated.jar}</outputFile>
+                            <createDependencyReducedPom>false</createDependencyReducedPom>
+                            <artifactSet>
+                                <includes>
+                                    <include>io.netty:*</include>
+                                    <include>org.agrona:*</include>
+                                </includes>
+                                <excludes>
+                                    <exclude>io.epona:*</exclude>
+                                </excludes>
+                            </artifactSet>
+                            <relocations>
+                                <relocation>
+                                    <pattern>io.netty</pattern>
+                                    <shadedPattern>io.epona.shaded.io.netty</shadedPattern>
+                                </relocation>
+                                <relocation>
+                                    <pattern>org.agrona</pattern>
+                                    <shadedPattern>io.epona.shaded.org.agrona</shadedPattern>
+                                </relocation>
+                            </relocations>
+                            <filters>
+                                <filter>
+                                    <artifact>io.netty:*</artifact>
+                                    <includes>
+                                        <include>io/netty/**</include>
+                                        <include>META-INF/native/*.so</include>
+                                    </includes>
+                                    <excludes>
+                                        <!-- Integrations with GraalVM and BlockHound. -->
+                                        <exclude>io/netty/util/internal/svm/**</exclude>
+                                        <exclude>io/netty/util/*Substitutions*</exclude>
+                                        <exclude>io/netty/util/internal/Hidden*</exclude>
+                                        <!-- Protocols and handlers that Epona does not use. -->
+                                        <exclude>io/netty/handler/codec/http/Compression*</exclude>
+                                        <exclude>io/netty/handler/codec/http/HttpContentCompressor*</exclude>
+                                        <exclude>io/netty/handler/codec/http/HttpContentDecompressor*</exclude>
+                                        <exclude>io/netty/handler/codec/http/cors/**</exclude>
+                                        <exclude>io/netty/handler/codec/http/multipart/**</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
+                                        <exclude>io/netty/handler/codec/rtsp/**</exclude>
+                                        <exclude>io/netty/handler/codec/spdy/**</exclude>
+                                        <exclude>io/netty/handler/ipfilter/**</exclude>
+                                        <exclude>io/netty/handler/pcap/**</exclude>
+                                        <exclude>io/netty/handler/traffic/**</exclude>
+                                    </excludes>
+                                </filter>
+                                <filter>
+                                    <artifact>org.agrona:*</artifact>
+                                    <includes>
+                                        <include>org/agrona/collections/**</include>
+                                        <include>org/agrona/BitUtil.class</include>
+                                        <include>org/agrona/generation/DoNotSub.class</include>
+                                    </includes>
+                                </filter>
+                            </filters>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+</project>
