@@ -48,6 +48,13 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-ra</artifactId>
+            <version>${project.version}</version>
+            <type>rar</type>
+            <scope>test</scope>
+        </dependency>
 
         <dependency>
             <groupId>io.epona</groupId>

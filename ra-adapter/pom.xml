@@ -176,7 +176,30 @@
 
     <build>
         <plugins>
-            <!-- target/epona-ra-VERSION-sample.jar is an application for a server. -->
+            <!-- The tests and the demo deploy the Jakarta EE example, as target/epona-ra-VERSION-sample.jar. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>add-example</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                            <goal>add-test-resource</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>${epona.root}/examples/jakarta-ee/src/main/java</source>
+                            </sources>
+                            <resources>
+                                <resource>
+                                    <directory>${epona.root}/examples/jakarta-ee/src/main/resources</directory>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>

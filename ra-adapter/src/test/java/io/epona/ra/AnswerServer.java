@@ -69,7 +69,7 @@ final class AnswerServer implements AutoCloseable {
                         "META-INF/ejb-jar.xml",
                         descriptor.getBytes(StandardCharsets.UTF_8),
                         "META-INF/beans.xml",
-                        Files.readAllBytes(RESOURCES.resolve("META-INF/beans.xml"))));
+                        Files.readAllBytes(Path.of("target/test-classes/META-INF/beans.xml"))));
     }
 
     Questions questions() {

@@ -15,8 +15,8 @@ class GuideTest {
                 "src/test/resources/wildfly.cli",
                 "src/test/resources/liberty.xml",
                 "src/test/resources/glassfish.asadmin",
-                "src/test/resources/META-INF/glassfish-ejb-jar.xml",
-                "src/test/java/io/epona/sample/OrderBean.java"
+                "../examples/jakarta-ee/src/main/resources/META-INF/glassfish-ejb-jar.xml",
+                "../examples/jakarta-ee/src/main/java/io/epona/sample/OrderBean.java"
             })
     void shouldShowWhatIsTested(String file) throws Exception {
         String guide = Files.readString(Path.of("..", "docs", "jakarta-ee.md"));
