@@ -67,11 +67,11 @@ final class ConnectionConsumers {
     }
 
     /** Ends them all; the connection is closed next. Returns why that did not go well, null if it did. */
-    JMSException close(CloseLimit limit) {
+    JMSException close(CloseLimit limit, boolean isConnectionClosing) {
         JMSException failure = null;
         for (EponaConnectionConsumer consumer : open) {
             try {
-                consumer.close(limit, true);
+                consumer.close(limit, isConnectionClosing);
             } catch (JMSException e) {
                 failure = e;
             }

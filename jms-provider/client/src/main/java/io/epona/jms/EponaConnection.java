@@ -400,10 +400,11 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     private void end(CloseLimit limit) throws JMSException {
         List<SessionCore> all = sessions();
         all.forEach(session -> session.completions().awaitAll(limit));
-        JMSException failure = connectionConsumers.close(limit);
+        boolean isDisconnecting = !link.isInAnyBranch();
+        JMSException failure = connectionConsumers.close(limit, isDisconnecting);
         for (SessionCore session : all) {
             try {
-                session.closing().end(limit, true);
+                session.closing().end(limit, isDisconnecting);
             } catch (JMSException e) {
                 failure = e;
             }

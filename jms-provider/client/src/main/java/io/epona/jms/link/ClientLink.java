@@ -165,6 +165,11 @@ public final class ClientLink implements BranchLink {
         }
     }
 
+    /** Whether {@link #close} would keep the socket open for an XA branch, so that no disconnect closes the other sessions. */
+    public boolean isInAnyBranch() {
+        return routes.sessions().stream().anyMatch(session -> sharedBranches().involves(session.branches()));
+    }
+
     /** As {@link #close}, but puts nothing off: whoever may have had something left to end is gone. */
     public void abandon() {
         isCloseDue = true;

@@ -85,6 +85,13 @@ final class JmsApplication implements AutoCloseable {
         return xid;
     }
 
+    /** Ends the branch that an empty receive began. The model does not know it, and it would keep a closed connection open. */
+    void dropEmptyBranch() throws XAException {
+        if (isInBranch) {
+            resource.rollback(endBranch());
+        }
+    }
+
     XAResource resource() {
         return resource;
     }
@@ -100,7 +107,7 @@ final class JmsApplication implements AutoCloseable {
 
     /**
      * The last frames of a close are not answered. If a proxy dropped them, the broker would keep the consumers for a resume. A
-     * connection with an undecided branch stays open, so the deadline is no failure.
+     * connection with an active branch stays open, so the deadline is no failure.
      */
     private void awaitProxies() {
         long startNs = System.nanoTime();

@@ -268,6 +268,7 @@ final class JmsClients implements ClientDriver {
 
     @Override
     public void reconnect(int client) {
+        JmsCall.attempt(applications[client]::dropEmptyBranch);
         JmsCall.run(applications[client]::close);
         start(client);
     }

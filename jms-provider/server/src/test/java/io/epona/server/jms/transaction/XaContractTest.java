@@ -196,6 +196,23 @@ class XaContractTest extends XaTest {
     }
 
     @Test
+    void shouldCloseTheOtherSessionsOfAConnectionThatStaysOpenForABranch() throws Exception {
+        send(session, "in", "unacknowledged", "prefetched");
+        Xid xid = newXid();
+        XAConnection closed = connectXa();
+        XAResource closedResource = closed.createXASession().getXAResource();
+        closedResource.start(xid, XAResource.TMNOFLAGS);
+        Session other = closed.createSession(Session.CLIENT_ACKNOWLEDGE);
+        receive(other.createConsumer(other.createQueue("in")), 1);
+
+        closed.close();
+
+        assertEquals(List.of("unacknowledged", "prefetched"), drain("in", 2));
+        closedResource.end(xid, XAResource.TMSUCCESS);
+        closedResource.rollback(xid);
+    }
+
+    @Test
     void shouldAcknowledgeAtOnceOutsideABranch() throws Exception {
         send(session, "in", "1", "2");
         MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
