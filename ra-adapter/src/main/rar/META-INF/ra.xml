@@ -53,8 +53,8 @@
                 </config-property>
                 <connectionfactory-interface>jakarta.jms.ConnectionFactory</connectionfactory-interface>
                 <connectionfactory-impl-class>io.epona.ra.ServerConnectionFactory</connectionfactory-impl-class>
-                <connection-interface>jakarta.jms.Session</connection-interface>
-                <connection-impl-class>io.epona.ra.SessionHandle</connection-impl-class>
+                <connection-interface>java.lang.AutoCloseable</connection-interface>
+                <connection-impl-class>io.epona.ra.outbound.Lease</connection-impl-class>
             </connection-definition>
             <transaction-support>XATransaction</transaction-support>
             <authentication-mechanism>

@@ -1,9 +1,10 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.ra.outbound.EponaManagedConnection;
+import io.epona.ra.outbound.UnpooledConnections;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
-import jakarta.resource.NotSupportedException;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ConnectionManager;
 import jakarta.resource.spi.ConnectionRequestInfo;
@@ -15,6 +16,7 @@ import jakarta.resource.spi.ResourceAdapterAssociation;
 import jakarta.resource.spi.SecurityException;
 import jakarta.resource.spi.ValidatingManagedConnectionFactory;
 import jakarta.resource.spi.security.PasswordCredential;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Objects;
@@ -102,28 +104,33 @@ public final class EponaManagedConnectionFactory
         return adapter == null ? null : adapter.runtime();
     }
 
-    /** Whether the calling thread has a transaction, as far as the server tells. */
-    boolean isInTransaction() {
-        return adapter != null && adapter.isInTransaction();
+    /** Null outside a server. */
+    TransactionSynchronizationRegistry transactions() {
+        return adapter == null ? null : adapter.transactions();
     }
 
     @Override
     public Object createConnectionFactory(ConnectionManager connectionManager) throws ResourceException {
-        try {
-            account().factory(runtime());
-        } catch (IllegalArgumentException | JMSRuntimeException e) {
-            throw new InvalidPropertyException(e.getMessage(), e);
-        }
+        checkAccount();
         if (adapter != null) {
             adapter.beanResources().addPool(account(), connectionManager);
         }
         return new ServerConnectionFactory(this, connectionManager);
     }
 
-    /** @throws ResourceException always: without a server, {@link io.epona.jms.EponaConnectionFactory} serves better */
+    /** For use outside a server: the rules of a server apply, but connections are neither pooled nor enlisted. */
     @Override
     public Object createConnectionFactory() throws ResourceException {
-        throw new NotSupportedException("needs a server; without one use io.epona.jms.EponaConnectionFactory");
+        checkAccount();
+        return new ServerConnectionFactory(this, new UnpooledConnections());
+    }
+
+    private void checkAccount() throws InvalidPropertyException {
+        try {
+            account().factory(runtime());
+        } catch (IllegalArgumentException | JMSRuntimeException e) {
+            throw new InvalidPropertyException(e.getMessage(), e);
+        }
     }
 
     @Override
@@ -146,7 +153,10 @@ public final class EponaManagedConnectionFactory
 
     private ManagedConnection open(Account account) throws ResourceException {
         try {
-            return EponaManagedConnection.open(this::isInTransaction, account, runtime());
+            return new EponaManagedConnection(
+                    account,
+                    new Product(account.userName()),
+                    () -> account.named(PoolUser.name()).factory(runtime()).createXAContext());
         } catch (JMSSecurityRuntimeException e) {
             throw new SecurityException(e.getMessage(), e);
         } catch (JMSRuntimeException | IllegalArgumentException e) {

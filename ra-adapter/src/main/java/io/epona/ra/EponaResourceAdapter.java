@@ -9,7 +9,6 @@ import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.BootstrapContext;
 import jakarta.resource.spi.ResourceAdapter;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import jakarta.transaction.Status;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -94,10 +93,9 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         return beanResources;
     }
 
-    /** Whether the calling thread has a transaction, as far as the server tells. */
-    boolean isInTransaction() {
-        TransactionSynchronizationRegistry registry = transactions;
-        return registry != null && registry.getTransactionStatus() != Status.STATUS_NO_TRANSACTION;
+    /** Null unless the adapter runs. */
+    TransactionSynchronizationRegistry transactions() {
+        return transactions;
     }
 
     @Override

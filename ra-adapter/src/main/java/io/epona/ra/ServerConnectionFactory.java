@@ -1,5 +1,8 @@
 package io.epona.ra;
 
+import io.epona.ra.outbound.ConnectionHandle;
+import io.epona.ra.outbound.ConnectionSource;
+import io.epona.ra.outbound.Kind;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
@@ -8,20 +11,29 @@ import jakarta.jms.QueueConnection;
 import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.TopicConnection;
 import jakarta.jms.TopicConnectionFactory;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XAConnectionFactory;
+import jakarta.jms.XAJMSContext;
+import jakarta.jms.XAQueueConnection;
+import jakarta.jms.XAQueueConnectionFactory;
+import jakarta.jms.XATopicConnection;
+import jakarta.jms.XATopicConnectionFactory;
 import jakarta.resource.Referenceable;
-import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ConnectionManager;
 import java.io.Serializable;
 import javax.naming.Reference;
 
 /**
  * The connection factory that applications in a server look up or have injected. Its sessions and contexts use connections
- * from the server's pool. Any thread.
+ * from the server's pool, and the server enlists them: the XA methods differ from the others only in their types. Thread-safe.
  */
 public final class ServerConnectionFactory
         implements ConnectionFactory,
                 QueueConnectionFactory,
                 TopicConnectionFactory,
+                XAConnectionFactory,
+                XAQueueConnectionFactory,
+                XATopicConnectionFactory,
                 Referenceable,
                 Serializable,
                 AccountSource {
@@ -29,25 +41,24 @@ public final class ServerConnectionFactory
 
     private final EponaManagedConnectionFactory factory;
     private final ConnectionManager connections;
+    private final transient ConnectionSource source;
     /** Set by the server, for its naming service. */
     private Reference reference;
 
     ServerConnectionFactory(EponaManagedConnectionFactory factory, ConnectionManager connections) {
         this.factory = factory;
         this.connections = connections;
+        this.source = new ConnectionSource(factory, connections, factory::transactions);
     }
 
-    /** Blocks until the pool has a connection, as the server is configured. */
-    SessionHandle allocate(SignOn signOn) throws JMSException {
-        try {
-            return (SessionHandle) connections.allocateConnection(factory, signOn);
-        } catch (ResourceException e) {
-            throw Checked.unwrapped(e);
-        }
+    private Object readResolve() {
+        ServerConnectionFactory copy = new ServerConnectionFactory(factory, connections);
+        copy.reference = reference;
+        return copy;
     }
 
-    String clientId() {
-        return factory.getClientId();
+    private ConnectionHandle connection(SignOn signOn, Kind kind) {
+        return new ConnectionHandle(source, signOn, kind, factory.getClientId());
     }
 
     @Override
@@ -58,38 +69,68 @@ public final class ServerConnectionFactory
     /** A wrong password shows here, as the specification wants it, although only a session needs a connection. */
     private SignOn check(String userName, String password) throws JMSException {
         SignOn signOn = new SignOn(userName, password);
-        allocate(signOn).close();
+        source.authenticate(signOn);
         return signOn;
     }
 
     @Override
     public Connection createConnection() {
-        return new ConnectionHandle(this, SignOn.NONE, Kind.ANY);
+        return connection(SignOn.NONE, Kind.ANY);
     }
 
     @Override
     public Connection createConnection(String userName, String password) throws JMSException {
-        return new ConnectionHandle(this, check(userName, password), Kind.ANY);
+        return connection(check(userName, password), Kind.ANY);
     }
 
     @Override
     public QueueConnection createQueueConnection() {
-        return new ConnectionHandle(this, SignOn.NONE, Kind.QUEUES);
+        return connection(SignOn.NONE, Kind.QUEUES);
     }
 
     @Override
     public QueueConnection createQueueConnection(String userName, String password) throws JMSException {
-        return new ConnectionHandle(this, check(userName, password), Kind.QUEUES);
+        return connection(check(userName, password), Kind.QUEUES);
     }
 
     @Override
     public TopicConnection createTopicConnection() {
-        return new ConnectionHandle(this, SignOn.NONE, Kind.TOPICS);
+        return connection(SignOn.NONE, Kind.TOPICS);
     }
 
     @Override
     public TopicConnection createTopicConnection(String userName, String password) throws JMSException {
-        return new ConnectionHandle(this, check(userName, password), Kind.TOPICS);
+        return connection(check(userName, password), Kind.TOPICS);
+    }
+
+    @Override
+    public XAConnection createXAConnection() {
+        return connection(SignOn.NONE, Kind.ANY);
+    }
+
+    @Override
+    public XAConnection createXAConnection(String userName, String password) throws JMSException {
+        return connection(check(userName, password), Kind.ANY);
+    }
+
+    @Override
+    public XAQueueConnection createXAQueueConnection() {
+        return connection(SignOn.NONE, Kind.QUEUES);
+    }
+
+    @Override
+    public XAQueueConnection createXAQueueConnection(String userName, String password) throws JMSException {
+        return connection(check(userName, password), Kind.QUEUES);
+    }
+
+    @Override
+    public XATopicConnection createXATopicConnection() {
+        return connection(SignOn.NONE, Kind.TOPICS);
+    }
+
+    @Override
+    public XATopicConnection createXATopicConnection(String userName, String password) throws JMSException {
+        return connection(check(userName, password), Kind.TOPICS);
     }
 
     @Override
@@ -99,7 +140,7 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(int sessionMode) {
-        return ContextHandle.open(this, SignOn.NONE, sessionMode);
+        return connection(SignOn.NONE, Kind.ANY).asContext(sessionMode);
     }
 
     @Override
@@ -109,7 +150,17 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return ContextHandle.open(this, new SignOn(userName, password), sessionMode);
+        return connection(new SignOn(userName, password), Kind.ANY).asContext(sessionMode);
+    }
+
+    @Override
+    public XAJMSContext createXAContext() {
+        return connection(SignOn.NONE, Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+    }
+
+    @Override
+    public XAJMSContext createXAContext(String userName, String password) {
+        return connection(new SignOn(userName, password), Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override

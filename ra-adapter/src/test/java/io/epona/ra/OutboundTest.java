@@ -247,12 +247,11 @@ class OutboundTest {
     @Test
     void shouldCloseWhatTheServerHasForgottenAndOpenNothingMore() throws Exception {
         EponaManagedConnectionFactory managed = server.newFactory();
-        EponaManagedConnection forgotten = (EponaManagedConnection) managed.createManagedConnection(null, null);
+        ManagedConnection forgotten = managed.createManagedConnection(null, null);
 
         server.adapter().stop();
 
-        assertThrows(
-                IllegalStateRuntimeException.class, () -> forgotten.context().createTemporaryQueue());
+        assertThrows(ResourceException.class, forgotten.getLocalTransaction()::begin);
         assertThrows(ResourceException.class, () -> managed.createManagedConnection(null, null));
     }
 

@@ -78,8 +78,17 @@ final class Server implements BootstrapContext, AutoCloseable {
     /** What an application would look up. */
     ServerConnectionFactory pool(EponaManagedConnectionFactory factory, TransactionSupportLevel level)
             throws Exception {
+        return pool(factory, level, 1);
+    }
+
+    ServerConnectionFactory pool(int size) throws Exception {
+        return pool(newFactory(), TransactionSupportLevel.XATransaction, size);
+    }
+
+    private ServerConnectionFactory pool(EponaManagedConnectionFactory factory, TransactionSupportLevel level, int size)
+            throws Exception {
         PoolConfiguration configuration = new PoolConfiguration();
-        configuration.setMaxSize(1);
+        configuration.setMaxSize(size);
         configuration.setBlockingTimeout(5_000);
         Pool pool = new PoolFactory()
                 .create(
@@ -101,7 +110,8 @@ final class Server implements BootstrapContext, AutoCloseable {
                         true,
                         true,
                         false,
-                        null,
+                        // tracking=false, as in the guide
+                        false,
                         null,
                         FlushStrategy.FAILING_CONNECTION_ONLY,
                         0,

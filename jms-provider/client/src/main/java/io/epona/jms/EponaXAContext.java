@@ -53,6 +53,11 @@ final class EponaXAContext implements PoolableXAContext {
     }
 
     @Override
+    public void forgetEndedBranch() {
+        Unchecked.run(() -> context.session().core().link().branches().forgetEndedBranch());
+    }
+
+    @Override
     public JMSContext getContext() {
         return context;
     }

@@ -131,6 +131,18 @@ public final class SessionBranches {
         return stranded.isStranded();
     }
 
+    /** Stops {@link #checkNotStranded} from throwing. */
+    public void forgetEndedBranch() {
+        context.monitor().lock();
+        try {
+            if (stranded.free()) {
+                owner.offer();
+            }
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
     /** A message listener of the session has returned. Lock held. */
     public void onListenerReturned() {
         assert context.monitor().isHeld();

@@ -49,7 +49,8 @@ final class StrandedWork {
         }
     }
 
-    private boolean free() {
+    /** Returns whether the session could not work until now. */
+    boolean free() {
         boolean wasStranded = xid != null;
         xid = null;
         return wasStranded;

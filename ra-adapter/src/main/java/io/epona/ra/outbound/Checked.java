@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.IllegalStateRuntimeException;
@@ -57,7 +57,7 @@ final class Checked {
         return withCause("server gives no connection: cause=" + failure.getMessage(), null, failure);
     }
 
-    private static JMSException withCause(String reason, String code, Exception cause) {
+    static JMSException withCause(String reason, String code, Exception cause) {
         JMSException exception = new JMSException(reason, code);
         exception.setLinkedException(cause);
         exception.initCause(cause);

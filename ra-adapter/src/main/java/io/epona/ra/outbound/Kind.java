@@ -1,9 +1,9 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import jakarta.jms.IllegalStateException;
 
 /** Which destinations a connection is for: one that was made as a queue's or a topic's refuses the other. */
-enum Kind {
+public enum Kind {
     ANY,
     QUEUES,
     TOPICS;

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.LocalTransaction;

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,5 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
+import io.epona.jms.errors.JmsErrors;
 import jakarta.jms.ConnectionConsumer;
 import jakarta.jms.ConnectionMetaData;
 import jakarta.jms.Destination;
@@ -7,31 +8,50 @@ import jakarta.jms.ExceptionListener;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
-import jakarta.jms.QueueConnection;
 import jakarta.jms.QueueSession;
 import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
-import jakarta.jms.TopicConnection;
 import jakarta.jms.TopicSession;
+import jakarta.jms.XAJMSContext;
+import jakarta.jms.XAQueueConnection;
+import jakarta.jms.XAQueueSession;
+import jakarta.jms.XASession;
+import jakarta.jms.XATopicConnection;
+import jakarta.jms.XATopicSession;
+import jakarta.resource.spi.ConnectionRequestInfo;
 
 /**
- * What an application in a server takes for a connection. It has at most one session at a time, and only that uses a pooled
- * connection: so an application can keep this one in a field for ever, and each of its sessions belongs to the transaction
- * in which it was made. Any thread.
+ * An application's connection in a server. It has at most one session at a time, and only that takes a connection from the pool,
+ * so an application can keep this one in a field. Thread-safe.
  */
-final class ConnectionHandle implements QueueConnection, TopicConnection {
-    private final ServerConnectionFactory factory;
-    private final SignOn signOn;
+public final class ConnectionHandle implements XAQueueConnection, XATopicConnection {
+    private final ConnectionSource source;
+    private final ConnectionRequestInfo request;
     private final Kind kind;
+    private final String clientId;
     private SessionHandle session;
+    /** Keeps the physical connection that has the temporary destinations; null if there are none. */
+    private PhysicalConnection.Pin temporaries;
+
     private boolean isStarted;
     private boolean isClosed;
 
-    ConnectionHandle(ServerConnectionFactory factory, SignOn signOn, Kind kind) {
-        this.factory = factory;
-        this.signOn = signOn;
+    /** @param clientId that of the connection factory, or null */
+    public ConnectionHandle(ConnectionSource source, ConnectionRequestInfo request, Kind kind, String clientId) {
+        this.source = source;
+        this.request = request;
         this.kind = kind;
+        this.clientId = clientId;
+    }
+
+    /** Opens the session and returns both in the simplified API. Blocks as the pool does. */
+    public XAJMSContext asContext(int mode) {
+        try {
+            return ContextHandle.of(this, open(kind, mode));
+        } catch (JMSException e) {
+            throw JmsErrors.unchecked(e);
+        }
     }
 
     private void checkOpen() throws IllegalStateException {
@@ -42,21 +62,58 @@ final class ConnectionHandle implements QueueConnection, TopicConnection {
 
     private synchronized SessionHandle open(Kind sessionKind, int mode) throws JMSException {
         checkOpen();
-        SessionHandle.requireMode(mode);
+        source.checkMode(mode);
         if (session != null) {
             throw new IllegalStateException(
-                    "a connection has one session at a time in a Jakarta EE server: close the" + " other one first");
+                    "a connection has one session at a time in a Jakarta EE server: close the other one first");
         }
-        SessionHandle opened = factory.allocate(signOn).inMode(mode).madeBy(sessionKind, this::forgetSession);
+        if (temporaries != null && temporaries.connection().hasFailed()) {
+            releaseTemporaries();
+        }
+        SessionHandle opened = new SessionHandle(this, sessionKind, mode);
+        opened.binding().open(temporaries == null ? null : temporaries.connection());
         session = opened;
         if (isStarted) {
-            Checked.run(() -> opened.context().start());
+            opened.binding().start();
         }
         return opened;
     }
 
-    private synchronized void forgetSession() {
+    SessionBinding newBinding(Checked.Action closeSession) {
+        return new SessionBinding(source, request, closeSession);
+    }
+
+    synchronized void onSessionClosed() {
         session = null;
+    }
+
+    /** Has later sessions work on the connection that has a temporary destination. */
+    synchronized void retain(PhysicalConnection owner) {
+        if (temporaries == null && !isClosed) {
+            temporaries = source.pin(owner, this);
+        }
+    }
+
+    private synchronized void releaseTemporaries() {
+        if (temporaries != null) {
+            temporaries.release();
+            temporaries = null;
+        }
+    }
+
+    @Override
+    public XASession createXASession() throws JMSException {
+        return open(kind, Session.AUTO_ACKNOWLEDGE);
+    }
+
+    @Override
+    public XAQueueSession createXAQueueSession() throws JMSException {
+        return open(Kind.QUEUES, Session.AUTO_ACKNOWLEDGE);
+    }
+
+    @Override
+    public XATopicSession createXATopicSession() throws JMSException {
+        return open(Kind.TOPICS, Session.AUTO_ACKNOWLEDGE);
     }
 
     @Override
@@ -89,7 +146,7 @@ final class ConnectionHandle implements QueueConnection, TopicConnection {
         checkOpen();
         isStarted = true;
         if (session != null) {
-            Checked.run(() -> session.context().start());
+            session.binding().start();
         }
     }
 
@@ -108,12 +165,13 @@ final class ConnectionHandle implements QueueConnection, TopicConnection {
         if (open != null) {
             open.close();
         }
+        releaseTemporaries();
     }
 
     @Override
     public synchronized String getClientID() throws JMSException {
         checkOpen();
-        return factory.clientId();
+        return clientId;
     }
 
     @Override
@@ -127,7 +185,7 @@ final class ConnectionHandle implements QueueConnection, TopicConnection {
         if (session != null) {
             return Checked.get(() -> session.context().getMetaData());
         }
-        SessionHandle asked = factory.allocate(signOn);
+        SessionHandle asked = open(kind, Session.AUTO_ACKNOWLEDGE);
         try {
             return Checked.get(() -> asked.context().getMetaData());
         } finally {

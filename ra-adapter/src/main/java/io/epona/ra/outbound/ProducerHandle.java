@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Destination;
@@ -10,27 +10,29 @@ import jakarta.jms.QueueSender;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicPublisher;
 
-/** Sends over a pooled connection, as long as the application has it. Threads as for a session. */
+/** A producer of the classic API on a pooled connection. Threads as for a session. */
 final class ProducerHandle implements QueueSender, TopicPublisher {
-    private final SessionHandle session;
-    private final JMSProducer producer;
+    private final RebindingProducer producer;
     /** Null if each send names one. */
     private final Destination destination;
 
     private volatile boolean isClosed;
 
-    ProducerHandle(SessionHandle session, JMSProducer producer, Destination destination) {
-        this.session = session;
+    ProducerHandle(RebindingProducer producer, Destination destination) {
         this.producer = producer;
         this.destination = destination;
     }
 
     private JMSProducer producer() throws JMSException {
-        session.context();
         if (isClosed) {
             throw new jakarta.jms.IllegalStateException("producer is closed");
         }
-        return producer;
+        return producer.settings();
+    }
+
+    private JMSProducer enlisted() throws JMSException {
+        producer();
+        return producer.enlisted();
     }
 
     private void refuseDestination(boolean isGiven) {
@@ -43,13 +45,13 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
     @Override
     public void send(Message message) throws JMSException {
         refuseDestination(false);
-        Checked.run(() -> producer().send(destination, message));
+        Checked.run(() -> enlisted().send(destination, message));
     }
 
     @Override
     public void send(Destination to, Message message) throws JMSException {
         refuseDestination(true);
-        Checked.run(() -> producer().send(to, message));
+        Checked.run(() -> enlisted().send(to, message));
     }
 
     @Override
@@ -69,7 +71,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
     private void sendOnce(Destination to, Message message, int deliveryMode, int priority, long timeToLiveMs)
             throws JMSException {
         Checked.run(() -> {
-            JMSProducer used = producer();
+            JMSProducer used = enlisted();
             int formerMode = used.getDeliveryMode();
             int formerPriority = used.getPriority();
             long formerTimeToLiveMs = used.getTimeToLive();

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import jakarta.jms.Destination;
 import jakarta.jms.IllegalStateException;
@@ -11,7 +11,7 @@ import jakarta.jms.QueueReceiver;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicSubscriber;
 
-/** Receives over a pooled connection, until the application gives that back at the latest. Threads as for a session. */
+/** A consumer of the classic API, on the connection that its session has pinned. Threads as for a session. */
 final class ConsumerHandle implements QueueReceiver, TopicSubscriber {
     private final SessionHandle session;
     private final JMSConsumer consumer;
@@ -33,19 +33,25 @@ final class ConsumerHandle implements QueueReceiver, TopicSubscriber {
         return consumer;
     }
 
+    private JMSConsumer enlisted() throws JMSException {
+        consumer();
+        session.context();
+        return consumer;
+    }
+
     @Override
     public Message receive() throws JMSException {
-        return Checked.get(() -> consumer().receive());
+        return Checked.get(() -> enlisted().receive());
     }
 
     @Override
     public Message receive(long timeoutMs) throws JMSException {
-        return Checked.get(() -> consumer().receive(timeoutMs));
+        return Checked.get(() -> enlisted().receive(timeoutMs));
     }
 
     @Override
     public Message receiveNoWait() throws JMSException {
-        return Checked.get(() -> consumer().receiveNoWait());
+        return Checked.get(() -> enlisted().receiveNoWait());
     }
 
     @Override

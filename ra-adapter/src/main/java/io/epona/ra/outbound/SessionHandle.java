@@ -1,5 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
+import io.epona.jms.errors.JmsErrors;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Destination;
 import jakarta.jms.IllegalStateException;
@@ -26,102 +27,96 @@ import jakarta.jms.Topic;
 import jakarta.jms.TopicPublisher;
 import jakarta.jms.TopicSession;
 import jakarta.jms.TopicSubscriber;
+import jakarta.jms.XAQueueSession;
+import jakarta.jms.XATopicSession;
 import java.io.Serializable;
+import javax.transaction.xa.XAResource;
 
 /**
- * An application's hold on a pooled connection, from {@code createSession} to {@code close}, which gives it back. The
- * arguments of {@code createSession} have no meaning in a server: in a transaction the session belongs to it, without one
- * it sends and acknowledges at once.
+ * An application's session on a pooled connection. The arguments of {@code createSession} have no meaning in a server: in a
+ * transaction the session takes part in it, otherwise it sends and acknowledges at once.
  *
  * <p>Threads as for a session.
  */
-final class SessionHandle implements QueueSession, TopicSession {
+final class SessionHandle implements XAQueueSession, XATopicSession, QueueSession, TopicSession {
     private final Leftovers consumers = new Leftovers();
-    /** Null once the application has given it back, or the server has taken it. */
-    private volatile EponaManagedConnection connection;
+    private final ConnectionHandle connection;
+    private final SessionBinding binding;
+    private final Kind kind;
+    /** What is reported outside a transaction. */
+    private final int mode;
 
-    private volatile Kind kind = Kind.ANY;
-    private volatile int mode = Session.AUTO_ACKNOWLEDGE;
-    private volatile Runnable onClose = () -> {};
-
-    SessionHandle(EponaManagedConnection connection) {
+    SessionHandle(ConnectionHandle connection, Kind kind, int mode) {
         this.connection = connection;
+        this.binding = connection.newBinding(this::close);
+        this.kind = kind;
+        this.mode = mode == Session.DUPS_OK_ACKNOWLEDGE ? mode : Session.AUTO_ACKNOWLEDGE;
     }
 
-    /** To be called by who has got it from the server, before the application gets it. */
-    SessionHandle madeBy(Kind newKind, Runnable newOnClose) {
-        kind = newKind;
-        onClose = newOnClose;
-        return this;
+    SessionBinding binding() {
+        return binding;
     }
 
-    /** The mode that the application asked for; without a transaction it can only have these two. */
-    SessionHandle inMode(int wanted) {
-        mode = wanted == Session.DUPS_OK_ACKNOWLEDGE ? wanted : Session.AUTO_ACKNOWLEDGE;
-        return this;
+    void checkOpen() throws IllegalStateException {
+        binding.checkOpen();
     }
 
-    /** To be called before a connection is taken from the pool. */
-    static void requireMode(int wanted) throws JMSException {
-        if (wanted < Session.SESSION_TRANSACTED || wanted > Session.DUPS_OK_ACKNOWLEDGE) {
-            throw new JMSException("session mode not allowed: mode=" + wanted + " allowed=0..3");
-        }
-    }
-
-    private EponaManagedConnection connection() throws JMSException {
-        EponaManagedConnection current = connection;
-        if (current == null) {
-            throw new IllegalStateException("session is closed");
-        }
-        return current;
-    }
-
-    /** @throws IllegalStateException if this is closed */
+    /** The client's context for work in the calling thread's transaction; it may be another one in the next. */
     JMSContext context() throws JMSException {
-        return connection().context();
+        return binding.current().context();
     }
 
-    boolean isInTransaction() throws JMSException {
-        return connection().isInTransaction();
+    /** As {@link #context}, for consumers and browsers: it stays the same until the session is closed. */
+    JMSContext pinnedContext() throws JMSException {
+        return binding.pinned().context();
     }
 
-    /** The application has opened something that ends with the session. */
+    private boolean isInTransaction() throws JMSException {
+        return binding.isInTransaction();
+    }
+
+    /** Registers a consumer or browser that is closed with the session. */
     void opened(AutoCloseable consumer) {
         consumers.add(consumer);
-    }
-
-    /** The application has made a temporary destination, which ends with the transaction. */
-    void made(AutoCloseable temporary) throws JMSException {
-        connection().temporaries().add(temporary);
     }
 
     void closed(AutoCloseable consumer) {
         consumers.remove(consumer);
     }
 
-    /** The server shares connections anew; returns the one that this belonged to, null for none. */
-    EponaManagedConnection moveTo(EponaManagedConnection other) {
-        EponaManagedConnection former = connection;
-        if (former != other) {
-            consumers.close();
-        }
-        connection = other;
-        return former;
-    }
-
-    /** The server takes the connection back. */
-    void invalidate() {
-        connection = null;
+    @Override
+    public void close() {
         consumers.close();
+        if (binding.close()) {
+            connection.onSessionClosed();
+        }
     }
 
     @Override
-    public void close() throws JMSException {
-        EponaManagedConnection current = connection;
-        if (current != null) {
-            invalidate();
-            onClose.run();
-            current.release(this);
+    public Session getSession() throws JMSException {
+        checkOpen();
+        return this;
+    }
+
+    @Override
+    public QueueSession getQueueSession() throws JMSException {
+        checkOpen();
+        return this;
+    }
+
+    @Override
+    public TopicSession getTopicSession() throws JMSException {
+        checkOpen();
+        return this;
+    }
+
+    /** The server enlists it; an application that does so too joins the same branch. */
+    @Override
+    public XAResource getXAResource() {
+        try {
+            return binding.resource();
+        } catch (JMSException e) {
+            throw JmsErrors.unchecked(e);
         }
     }
 
@@ -223,7 +218,7 @@ final class SessionHandle implements QueueSession, TopicSession {
     }
 
     private ProducerHandle producer(Destination destination) throws JMSException {
-        return get(() -> new ProducerHandle(this, context().createProducer(), destination));
+        return new ProducerHandle(new RebindingProducer(this), destination);
     }
 
     @Override
@@ -261,7 +256,7 @@ final class SessionHandle implements QueueSession, TopicSession {
     @Override
     public MessageConsumer createConsumer(Destination destination, String selector, boolean isNoLocal)
             throws JMSException {
-        return consumer(destination, isNoLocal, () -> context().createConsumer(destination, selector, isNoLocal));
+        return consumer(destination, isNoLocal, () -> pinnedContext().createConsumer(destination, selector, isNoLocal));
     }
 
     @Override
@@ -271,7 +266,7 @@ final class SessionHandle implements QueueSession, TopicSession {
 
     @Override
     public QueueReceiver createReceiver(Queue queue, String selector) throws JMSException {
-        return consumer(queue, false, () -> context().createConsumer(queue, selector));
+        return consumer(queue, false, () -> pinnedContext().createConsumer(queue, selector));
     }
 
     @Override
@@ -281,7 +276,7 @@ final class SessionHandle implements QueueSession, TopicSession {
 
     @Override
     public TopicSubscriber createSubscriber(Topic topic, String selector, boolean isNoLocal) throws JMSException {
-        return consumer(topic, isNoLocal, () -> context().createConsumer(topic, selector, isNoLocal));
+        return consumer(topic, isNoLocal, () -> pinnedContext().createConsumer(topic, selector, isNoLocal));
     }
 
     @Override
@@ -292,7 +287,7 @@ final class SessionHandle implements QueueSession, TopicSession {
     @Override
     public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
         kind.refuse(Kind.QUEUES, "createSharedConsumer");
-        return consumer(topic, false, () -> context().createSharedConsumer(topic, name, selector));
+        return consumer(topic, false, () -> pinnedContext().createSharedConsumer(topic, name, selector));
     }
 
     @Override
@@ -304,7 +299,8 @@ final class SessionHandle implements QueueSession, TopicSession {
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         kind.refuse(Kind.QUEUES, "createDurableSubscriber");
-        return consumer(topic, isNoLocal, () -> context().createDurableConsumer(topic, name, selector, isNoLocal));
+        return consumer(
+                topic, isNoLocal, () -> pinnedContext().createDurableConsumer(topic, name, selector, isNoLocal));
     }
 
     @Override
@@ -326,7 +322,7 @@ final class SessionHandle implements QueueSession, TopicSession {
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
         kind.refuse(Kind.QUEUES, "createSharedDurableConsumer");
-        return consumer(topic, false, () -> context().createSharedDurableConsumer(topic, name, selector));
+        return consumer(topic, false, () -> pinnedContext().createSharedDurableConsumer(topic, name, selector));
     }
 
     @Override
@@ -349,7 +345,7 @@ final class SessionHandle implements QueueSession, TopicSession {
     @Override
     public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
         kind.refuse(Kind.TOPICS, "createBrowser");
-        QueueBrowser browser = get(() -> context().createBrowser(queue, selector));
+        QueueBrowser browser = get(() -> pinnedContext().createBrowser(queue, selector));
         opened(browser::close);
         return browser;
     }
@@ -357,17 +353,24 @@ final class SessionHandle implements QueueSession, TopicSession {
     @Override
     public TemporaryQueue createTemporaryQueue() throws JMSException {
         kind.refuse(Kind.TOPICS, "createTemporaryQueue");
-        TemporaryQueue queue = get(() -> context().createTemporaryQueue());
-        made(queue::delete);
+        TemporaryQueue queue = get(() -> pinnedContext().createTemporaryQueue());
+        keep(queue, queue::delete);
         return queue;
     }
 
     @Override
     public TemporaryTopic createTemporaryTopic() throws JMSException {
         kind.refuse(Kind.QUEUES, "createTemporaryTopic");
-        TemporaryTopic topic = get(() -> context().createTemporaryTopic());
-        made(topic::delete);
+        TemporaryTopic topic = get(() -> pinnedContext().createTemporaryTopic());
+        keep(topic, topic::delete);
         return topic;
+    }
+
+    /** A temporary destination lives as long as the application's connection. */
+    private void keep(Destination temporary, Checked.Action delete) throws JMSException {
+        PhysicalConnection owner = binding.pinned();
+        owner.addTemporary(temporary, delete);
+        connection.retain(owner);
     }
 
     @Override

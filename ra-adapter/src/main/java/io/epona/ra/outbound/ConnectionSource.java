@@ -1,0 +1,80 @@
+package io.epona.ra.outbound;
+
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ConnectionManager;
+import jakarta.resource.spi.ConnectionRequestInfo;
+import jakarta.resource.spi.ManagedConnectionFactory;
+import jakarta.transaction.Status;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The pool and the transactions of a server, as the sessions of one connection factory see them. Thread-safe. */
+public final class ConnectionSource {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionSource.class);
+
+    private final ManagedConnectionFactory factory;
+    private final ConnectionManager pool;
+    private final Supplier<TransactionSynchronizationRegistry> transactions;
+    private final ReferenceQueue<Object> leaks = new ReferenceQueue<>();
+
+    /** @param transactions supplies null where there is no transaction manager */
+    public ConnectionSource(
+            ManagedConnectionFactory factory,
+            ConnectionManager pool,
+            Supplier<TransactionSynchronizationRegistry> transactions) {
+        this.factory = factory;
+        this.pool = pool;
+        this.transactions = transactions;
+    }
+
+    /** Blocks until the pool has a connection, which the server enlists in the calling thread's transaction. */
+    Lease allocate(ConnectionRequestInfo request) throws JMSException {
+        for (Reference<?> leak = leaks.poll(); leak != null; leak = leaks.poll()) {
+            LOG.warn("releasing consumers or temporary destinations of a JMS connection that was never closed");
+            ((PhysicalConnection.Pin) leak).release();
+        }
+        try {
+            return (Lease) pool.allocateConnection(factory, request);
+        } catch (ResourceException e) {
+            throw Checked.unwrapped(e);
+        }
+    }
+
+    /** Throws if the broker rejects the user. */
+    public void authenticate(ConnectionRequestInfo request) throws JMSException {
+        allocate(request).release();
+    }
+
+    PhysicalConnection.Pin pin(PhysicalConnection connection, Object owner) {
+        return connection.pin(owner, leaks);
+    }
+
+    /** A server ignores local transactions and client acknowledgement. Outside one, that would come as a surprise. */
+    void checkMode(int mode) throws JMSException {
+        if (mode < Session.SESSION_TRANSACTED || mode > Session.DUPS_OK_ACKNOWLEDGE) {
+            throw new JMSException("session mode not allowed: mode=" + mode + " allowed=0..3");
+        } else if (pool instanceof UnpooledConnections
+                && (mode == Session.SESSION_TRANSACTED || mode == Session.CLIENT_ACKNOWLEDGE)) {
+            throw new JMSException("the resource adapter has no local transactions or client acknowledgement: mode="
+                    + mode + " remedy=\"outside a server use io.epona.jms.EponaConnectionFactory\"");
+        }
+    }
+
+    /** Identifies the calling thread's transaction; null if it has none. */
+    Object transactionKey() {
+        TransactionSynchronizationRegistry registry = transactions.get();
+        return registry == null ? null : registry.getTransactionKey();
+    }
+
+    /** The {@link Status} of the calling thread's transaction. */
+    int transactionStatus() {
+        TransactionSynchronizationRegistry registry = transactions.get();
+        return registry == null ? Status.STATUS_NO_TRANSACTION : registry.getTransactionStatus();
+    }
+}

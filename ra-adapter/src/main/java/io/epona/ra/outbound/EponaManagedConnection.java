@@ -1,0 +1,168 @@
+package io.epona.ra.outbound;
+
+import io.epona.jms.PoolableXAContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ConnectionEvent;
+import jakarta.resource.spi.ConnectionEventListener;
+import jakarta.resource.spi.ConnectionRequestInfo;
+import jakarta.resource.spi.LocalTransaction;
+import jakarta.resource.spi.ManagedConnection;
+import jakarta.resource.spi.ManagedConnectionMetaData;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import javax.security.auth.Subject;
+import javax.transaction.xa.XAResource;
+
+/**
+ * What a server pools: a connection with one session, which takes part in transactions and otherwise sends and acknowledges
+ * at once. Applications use it through a {@link Lease}.
+ *
+ * <p>The server lets one thread at a time work with it; a failure is reported from a thread of the client.
+ */
+public final class EponaManagedConnection implements ManagedConnection {
+    private final Object account;
+    private final ManagedConnectionMetaData metaData;
+    private final List<ConnectionEventListener> listeners = new CopyOnWriteArrayList<>();
+    private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isFailed = new AtomicBoolean();
+    private final Enlistment enlistment;
+    private final LocalTransaction local;
+
+    /**
+     * Connects. Blocks for the connect timeout at most, for each host.
+     *
+     * @param account equal for connections that are interchangeable
+     * @throws JMSRuntimeException as the connector does
+     */
+    public EponaManagedConnection(
+            Object account, ManagedConnectionMetaData metaData, Supplier<PoolableXAContext> connector) {
+        this.account = account;
+        this.metaData = metaData;
+        this.enlistment = new Enlistment(() -> new PhysicalConnection(connector.get(), this::fail));
+        this.local = new OnePhase(enlistment);
+    }
+
+    /** The server is notified only if the connection is in use; an idle one is no longer matched. */
+    private void fail(JMSException cause) {
+        if (isFailed.compareAndSet(false, true) && !leases.isEmpty()) {
+            ConnectionEvent event = new ConnectionEvent(this, ConnectionEvent.CONNECTION_ERROR_OCCURRED, cause);
+            listeners.forEach(listener -> listener.connectionErrorOccurred(event));
+        }
+    }
+
+    /** Whether the pool can use this connection for that account. */
+    public boolean isFor(Object wanted) {
+        return account.equals(wanted) && !hasFailed();
+    }
+
+    /** Whether the connection has failed for good. Does not block. */
+    public boolean hasFailed() {
+        return isFailed.get() || enlistment.own().hasFailed();
+    }
+
+    Enlistment enlistment() {
+        return enlistment;
+    }
+
+    void release(Lease lease) {
+        if (leases.remove(lease)) {
+            ConnectionEvent event = new ConnectionEvent(this, ConnectionEvent.CONNECTION_CLOSED);
+            event.setConnectionHandle(lease);
+            listeners.forEach(listener -> listener.connectionClosed(event));
+        }
+    }
+
+    @Override
+    public Object getConnection(Subject subject, ConnectionRequestInfo request) throws ResourceException {
+        try {
+            enlistment.checkOut();
+        } catch (JMSRuntimeException e) {
+            throw new ResourceException("no connection: " + account + " cause=" + e.getMessage(), e);
+        }
+        Lease lease = new Lease(this);
+        leases.add(lease);
+        return lease;
+    }
+
+    @Override
+    public void associateConnection(Object connection) throws ResourceException {
+        if (!(connection instanceof Lease lease)) {
+            throw new ResourceException("connection is not Epona's: class=" + connection);
+        }
+        EponaManagedConnection former = lease.connection();
+        if (former != null) {
+            former.leases.remove(lease);
+        }
+        lease.moveTo(this);
+        leases.add(lease);
+    }
+
+    private void endLeases() {
+        leases.forEach(lease -> lease.moveTo(null));
+        leases.clear();
+    }
+
+    /** Resets all state of the last user. A connection whose branch was never ended fails, so that the pool replaces it. */
+    @Override
+    public void cleanup() {
+        endLeases();
+        if (!enlistment.reset()) {
+            isFailed.set(true);
+        }
+        enlistment.own().checkIn();
+    }
+
+    @Override
+    public void destroy() {
+        endLeases();
+        enlistment.reset();
+        enlistment.own().detach();
+    }
+
+    @Override
+    public XAResource getXAResource() {
+        return enlistment;
+    }
+
+    @Override
+    public LocalTransaction getLocalTransaction() {
+        return local;
+    }
+
+    @Override
+    public void addConnectionEventListener(ConnectionEventListener listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void removeConnectionEventListener(ConnectionEventListener listener) {
+        listeners.remove(listener);
+    }
+
+    @Override
+    public ManagedConnectionMetaData getMetaData() {
+        return metaData;
+    }
+
+    @Override
+    public void setLogWriter(PrintWriter writer) {
+        // What is worth a line is logged where the client logs.
+    }
+
+    @Override
+    public PrintWriter getLogWriter() {
+        return null;
+    }
+
+    @Override
+    public String toString() {
+        return "EponaManagedConnection{" + account + "}";
+    }
+}

@@ -1,0 +1,54 @@
+package io.epona.ra.outbound;
+
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
+import java.util.Arrays;
+
+/** A producer of the client that follows its session to another pooled connection, with its settings. Threads as for a session. */
+final class RebindingProducer {
+    private final SessionHandle session;
+    private JMSContext context;
+    private JMSProducer producer;
+
+    RebindingProducer(SessionHandle session) throws JMSException {
+        this.session = session;
+        this.context = session.context();
+        this.producer = Checked.get(context::createProducer);
+    }
+
+    /** For getters and setters. */
+    JMSProducer settings() throws JMSException {
+        session.checkOpen();
+        return producer;
+    }
+
+    /** For a send in the calling thread's transaction. */
+    JMSProducer enlisted() throws JMSException {
+        JMSContext current = session.context();
+        if (current != context) {
+            producer = Checked.get(() -> copy(producer, current.createProducer()));
+            context = current;
+        }
+        return producer;
+    }
+
+    private static JMSProducer copy(JMSProducer from, JMSProducer to) {
+        from.getPropertyNames().forEach(name -> to.setProperty(name, from.getObjectProperty(name)));
+        // A JMSProducer does not say in which form it has the id; only bytes that are not UTF-8 differ from their text.
+        byte[] correlationId = from.getJMSCorrelationIDAsBytes();
+        if (!Arrays.equals(
+                correlationId,
+                to.setJMSCorrelationID(from.getJMSCorrelationID()).getJMSCorrelationIDAsBytes())) {
+            to.setJMSCorrelationIDAsBytes(correlationId);
+        }
+        return to.setDeliveryMode(from.getDeliveryMode())
+                .setPriority(from.getPriority())
+                .setTimeToLive(from.getTimeToLive())
+                .setDeliveryDelay(from.getDeliveryDelay())
+                .setDisableMessageID(from.getDisableMessageID())
+                .setDisableMessageTimestamp(from.getDisableMessageTimestamp())
+                .setJMSType(from.getJMSType())
+                .setJMSReplyTo(from.getJMSReplyTo());
+    }
+}
