@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -33,6 +35,12 @@ public record EponaUri(
     private static final String TLS_SCHEME = "epona+tls://";
     private static final String VM_SCHEME = "vm://";
     private static final Set<String> CREDENTIALS = Set.of("user", "username", "password");
+    /** Also that of {@code failover:(tcp://…)}. */
+    private static final Pattern SCHEME = Pattern.compile("[\\w+.-]+:(//|(?=\\())");
+    /** An {@code @} that is in no option's value: a password may contain a question mark. */
+    private static final Pattern USER_INFO = Pattern.compile("[^=]*@");
+
+    private static final Pattern PASSWORD = Pattern.compile("(?i)(password|passwd|pwd)\\s*=");
 
     /** A broker's address; the name is resolved at each attempt to connect. */
     public record Host(String name, int port) {}
@@ -43,11 +51,14 @@ public record EponaUri(
      * @throws IllegalArgumentException naming the part that is wrong and what would be right
      */
     public static EponaUri parse(String uri) {
+        requireScheme(uri);
         int query = uri.indexOf('?');
         String address = query < 0 ? uri : uri.substring(0, query);
-        if (address.indexOf('@') >= 0) {
-            // What stands before it may be a password, so nothing of it is repeated.
+        // Before any part of the URI is quoted in an error.
+        if (address.indexOf('@') >= 0 || USER_INFO.matcher(uri).lookingAt()) {
             throw noCredentials("user in front of @");
+        } else if (PASSWORD.matcher(uri).find()) {
+            throw noCredentials("option password");
         }
         Map<UriOption, Integer> options = new EnumMap<>(UriOption.class);
         for (UriOption option : UriOption.values()) {
@@ -66,14 +77,22 @@ public record EponaUri(
                         "option needs a URI that begins with epona+tls://: option=" + option.key() + " uri=" + address);
             }
         }
-        if (address.startsWith(VM_SCHEME) && address.length() > VM_SCHEME.length()) {
+        if (address.startsWith(VM_SCHEME)) {
             return new EponaUri(List.of(), address.substring(VM_SCHEME.length()), texts, options, null);
         }
-        if (!address.startsWith(TCP_SCHEME)) {
-            throw new IllegalArgumentException(
-                    "connection URI must start with epona://, epona+tls:// or vm:// and name a broker: uri=" + address);
-        }
         return new EponaUri(parseHosts(address, TCP_SCHEME), null, texts, options, null);
+    }
+
+    /** Comes first, so that another provider's URL is not rejected for its options. Quotes nothing but the scheme. */
+    private static void requireScheme(String uri) {
+        boolean isVm = uri.startsWith(VM_SCHEME) && !uri.equals(VM_SCHEME) && !uri.startsWith(VM_SCHEME + "?");
+        if (!isVm && !uri.startsWith(TCP_SCHEME) && !uri.startsWith(TLS_SCHEME)) {
+            Matcher scheme = SCHEME.matcher(uri);
+            throw new IllegalArgumentException(
+                    "connection URI must start with epona://, epona+tls:// or vm:// and name an "
+                            + "Epona broker, as in epona://localhost:" + Protocol.DEFAULT_PORT + ": found="
+                            + (scheme.lookingAt() ? scheme.group() : "no scheme"));
+        }
     }
 
     private static ClientTls tls(Map<UriText, String> texts) {
@@ -177,7 +196,7 @@ public record EponaUri(
             int equals = pair.indexOf('=');
             if (equals <= 0) {
                 throw new IllegalArgumentException(
-                        "option must have the form name=value: option=" + (equals == 0 ? "" : pair));
+                        "option must have the form name=value: option=" + pair.split("\\W", 2)[0]);
             }
             String key = pair.substring(0, equals);
             String value = URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8);
@@ -204,7 +223,8 @@ public record EponaUri(
     /** Connection URIs are shown, logged and stored everywhere; passwords must not be. */
     private static IllegalArgumentException noCredentials(String what) {
         return new IllegalArgumentException(
-                "user and password do not belong in a URI, give them when connecting: found=" + what);
+                "user and password do not belong in a URI, set them on the factory or give them when connecting: found="
+                        + what);
     }
 
     private static IllegalArgumentException unknown(String key) {

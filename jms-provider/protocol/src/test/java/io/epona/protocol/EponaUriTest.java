@@ -1,6 +1,7 @@
 package io.epona.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,6 +59,10 @@ class EponaUriTest {
     @ParameterizedTest
     @CsvSource({
         "tcp://a:1, must start with epona://",
+        "tcp://a:61616?jms.prefetchPolicy.all=1, found=tcp://",
+        "'failover:(tcp://a:61616,tcp://b:61616)?randomize=false', found=failover:",
+        "localhost:7667, as in epona://localhost:7667: found=no scheme",
+        "vm://?clientId=a, must start with epona://",
         "epona+tls://, host=",
         "epona+tls://a:x, port=x",
         "epona+tls://a?tlsTrusts=x, nearest=tlsTrust",
@@ -84,6 +89,31 @@ class EponaUriTest {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> EponaUri.parse(uri));
 
         assertTrue(e.getMessage().contains(named), e.getMessage());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "amqp://alice:secret@a:5672, found=amqp://",
+        "tcp://a:61616;password=secret, found=tcp://",
+        "alice:secret, found=no scheme",
+        "epona://alice:secret@a, do not belong in a URI",
+        "epona://alice:secret?secret@a, do not belong in a URI",
+        "epona://a?user=alice&password=%secret, do not belong in a URI",
+        "epona://a:1;password=secret, do not belong in a URI",
+        "epona://a&password=secret, do not belong in a URI",
+        "epona://a?heartbeatMs=100;trustStorePassword=secret, do not belong in a URI",
+        "epona://a?password:secret, option=password",
+    })
+    void shouldNotQuoteAPassword(String uri, String named) {
+        IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> EponaUri.parse(uri));
+
+        assertTrue(e.getMessage().contains(named), e.getMessage());
+        assertFalse(e.getMessage().contains("secret"), e.getMessage());
+    }
+
+    @Test
+    void shouldAllowAnAtSignInAValue() {
+        assertEquals("me@host", EponaUri.parse("epona://a?clientId=me@host").clientId());
     }
 
     @Test

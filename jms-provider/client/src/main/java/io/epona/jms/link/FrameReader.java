@@ -3,6 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.session.Failure;
 import io.epona.jms.session.Frame;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameBuffer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -29,12 +30,19 @@ final class FrameReader implements FrameListener {
     /** Why a socket has ended if neither side gave a reason. */
     static final Failure LOST = new Failure(ErrorCode.CONNECT_FAILED, "connection closed by the network");
 
+    /** The remedy for a wrong address. */
+    static final String PORT_ADVICE =
+            "check the URI's host and port (the default port is " + Protocol.DEFAULT_PORT + ")";
+
     private final FrameLink link;
     private final Owner owner;
     private final Router router;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     /** Null for a connection without a user. */
     private Authentication authentication;
+
+    /** Whether a frame of Epona's schema has arrived. */
+    private boolean hasSpoken;
 
     private boolean isWelcomed;
     private boolean isEnded;
@@ -93,6 +101,7 @@ final class FrameReader implements FrameListener {
             if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
                 onMalformed(ErrorCode.MALFORMED_FRAME, "schema is not Epona's: schema=" + header.schemaId());
             } else {
+                hasSpoken = true;
                 dispatch(buffer, offset);
             }
         } catch (DamagedMessageException e) {
@@ -162,7 +171,12 @@ final class FrameReader implements FrameListener {
 
     @Override
     public void onMalformed(ErrorCode code, String text) {
-        end(new Failure(code, text + " broker=" + link.remoteAddress()));
+        String detail = text + " broker=" + link.remoteAddress();
+        if (code == ErrorCode.MALFORMED_FRAME && !hasSpoken) {
+            end(new Failure(ErrorCode.NOT_EPONA, "peer is not an Epona broker; " + PORT_ADVICE + ": " + detail));
+        } else {
+            end(new Failure(code, detail));
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ final class TlsRecords {
     /** How many bytes tell. */
     static final int MARK_LENGTH = 3;
 
+    private static final int ALERT_RECORD = 0x15;
     private static final int HANDSHAKE = 0x16;
     private static final int VERSION = 0x03;
     private static final String ALERT = "Received fatal alert: ";
@@ -20,6 +21,11 @@ final class TlsRecords {
         return (bytes & 0xFF) == HANDSHAKE && (bytes >> 8 & 0xFF) == VERSION && (bytes >> 16 & 0xFF) != 0;
     }
 
+    /** Whether a TLS server's response can start with this byte. */
+    static boolean isResponse(byte first) {
+        return first == HANDSHAKE || first == ALERT_RECORD;
+    }
+
     /** Why there is no secure connection, in one line. */
     static String failure(Throwable failure) {
         Throwable last = failure;
@@ -28,7 +34,7 @@ final class TlsRecords {
             if (cause instanceof CertificateException) {
                 return cause.getMessage();
             } else if (cause instanceof NotSslRecordException) {
-                return "the other side does not speak TLS on this port";
+                return "the other side does not speak TLS on this port: connect with epona://, or to the TLS port";
             } else if (cause instanceof ClosedChannelException) {
                 return "the other side ended the TLS handshake, perhaps it does not speak TLS on this port";
             }

@@ -143,6 +143,7 @@ public final class Transports {
                 tls.setHandshakeTimeoutMillis(timeoutMs);
                 channel.pipeline()
                         .addLast(
+                                new TlsResponseCheck(),
                                 tls,
                                 new TlsOpening(
                                         tls, new TcpSocket(true, endpoint.listeners(), endpoint.budgets()), outcome));

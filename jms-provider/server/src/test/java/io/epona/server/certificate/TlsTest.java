@@ -184,8 +184,8 @@ class TlsTest {
                 EponaBroker plain = EponaBroker.builder().inMemory().port(0).start()) {
             assertContains("connect with epona+tls://", refusal("EPONA-1016", "epona://127.0.0.1:" + secure.port()));
             assertContains(
-                    "does not speak TLS",
-                    refusal("EPONA-1016", "epona+tls://127.0.0.1:" + plain.port() + "?connectTimeoutMs=2000"));
+                    "does not speak TLS on this port: connect with epona://",
+                    refusal("EPONA-1016", "epona+tls://127.0.0.1:" + plain.port() + "?connectTimeoutMs=600000"));
         }
     }
 
