@@ -34,6 +34,8 @@ final class EponaContext implements JMSContext {
     private final int mode;
     private final boolean isExternal;
     private final ReentrantLock lock = new ReentrantLock();
+    /** Held by whoever opens the session. That blocks during an outage, which must not hold up a close. */
+    private final ReentrantLock opening = new ReentrantLock();
     /** Held by whoever closes the context. */
     private final ReentrantLock closing = new ReentrantLock();
 
@@ -75,11 +77,36 @@ final class EponaContext implements JMSContext {
 
     /** The session, opened if need be. */
     EponaSession session() throws JMSException {
+        EponaSession current = adopt(null);
+        return current == null ? open() : current;
+    }
+
+    private EponaSession open() throws JMSException {
+        opening.lock();
+        try {
+            EponaSession current = adopt(null);
+            if (current != null) {
+                return current;
+            }
+            EponaSession opened = isExternal ? connection.openExternal(Domain.ANY) : connection.open(mode, Domain.ANY);
+            try {
+                return adopt(opened);
+            } catch (JMSException closed) {
+                opened.close();
+                throw closed;
+            }
+        } finally {
+            opening.unlock();
+        }
+    }
+
+    /** Returns the session; if there is none yet, the given one, which may be null, takes its place. */
+    private EponaSession adopt(EponaSession opened) throws JMSException {
         lock.lock();
         try {
             checkOpen();
             if (session == null) {
-                session = isExternal ? connection.openExternal(Domain.ANY) : connection.open(mode, Domain.ANY);
+                session = opened;
             }
             return session;
         } finally {

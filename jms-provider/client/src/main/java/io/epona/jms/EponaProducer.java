@@ -215,7 +215,7 @@ final class EponaProducer implements QueueSender, TopicPublisher {
 
     private void sendTo(EponaDestination to, Message message, SendOptions how, CompletionListener listener)
             throws JMSException {
-        session.outbox().send(to, message, how, listener);
+        session.outbox().send(this, to, message, how, listener);
     }
 
     private EponaDestination own() throws JMSException {
@@ -241,10 +241,15 @@ final class EponaProducer implements QueueSender, TopicPublisher {
         return listener;
     }
 
-    /** Blocks until the completion listeners of the session have been called; so does a second call. */
+    /**
+     * Blocks until the completion listeners of the session have been called; so does a second call. Another producer's
+     * completion listener does not wait, because pending sends complete only after it has returned.
+     *
+     * @throws jakarta.jms.IllegalStateException if a completion listener of this producer calls
+     */
     @Override
     public void close() throws JMSException {
-        if (!isClosed) {
+        if (!isClosed && session.completions().isListenerOf(this)) {
             session.completions().refuseInListener("MessageProducer.close");
         }
         isClosed = true;

@@ -44,7 +44,12 @@ final class Outbox {
      *
      * @param listener null to wait
      */
-    void send(EponaDestination destination, Message message, SendOptions options, CompletionListener listener)
+    void send(
+            EponaProducer producer,
+            EponaDestination destination,
+            Message message,
+            SendOptions options,
+            CompletionListener listener)
             throws JMSException {
         if (message == null) {
             throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
@@ -60,7 +65,7 @@ final class Outbox {
                 ForeignMessages.copySendHeaders(own, message);
             }
             if (listener != null) {
-                completions.add(new Completion(sequence, message, listener, session));
+                completions.add(new Completion(sequence, message, listener, session, producer));
             }
         } finally {
             lock.unlock();

@@ -213,6 +213,19 @@ class ClosingWithoutAnswerTest {
     }
 
     @Test
+    void shouldCloseAContextWhileAnotherThreadWaitsToOpenItsSession() throws Exception {
+        JMSContext context = new EponaConnectionFactory(broker.uri("resumeTimeoutMs=0")).createContext();
+        context.start();
+        cut();
+        CompletableFuture<String> opening = Await.startBlocked(() ->
+                assertThrows(JMSRuntimeException.class, context::createProducer).getErrorCode());
+
+        context.close();
+
+        assertEquals("EPONA-5002", Await.result(opening));
+    }
+
+    @Test
     void shouldGoOnClosingASessionOnTheNextLink() throws Exception {
         open("connectTimeoutMs=5000");
         Session session = connection.createSession();

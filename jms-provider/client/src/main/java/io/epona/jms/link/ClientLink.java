@@ -209,7 +209,7 @@ public final class ClientLink implements BranchLink {
 
     @Override
     public CloseLimit closeLimit() {
-        return CloseLimit.of(uri);
+        return CloseLimit.of(uri, life::unresponsiveNs);
     }
 
     /** Whether a socket to a broker is established, with all sessions resumed. */

@@ -25,6 +25,7 @@ import io.epona.jms.session.SessionMonitor;
 import io.epona.jms.session.SessionRequests;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -322,11 +323,13 @@ public final class ClientSession implements SessionBranches.Owner {
         try {
             checkNotEnded();
             if (isTransacted) {
-                throwIfRolledBack(transaction.awaitSettled());
+                throwIfRejected(transaction.awaitSettled(), Transaction::rolledBack);
             }
             if (!sends.hasRoom()) {
                 sends.awaitRoom(destination.name(), () -> !isAwaited && branches.canKeep(message, isTransacted));
             }
+            // After a wait: the broker drops a connection that sends on a closed session.
+            checkNotEnded();
             branches.checkNotStranded();
             if (branches.isActive()) {
                 branches.send(message);
@@ -382,28 +385,7 @@ public final class ClientSession implements SessionBranches.Owner {
      * @throws jakarta.jms.TransactionRolledBackException if it took no effect
      */
     public void commit() throws JMSException {
-        monitor.lock();
-        try {
-            checkNotEnded();
-            throwIfRolledBack(transaction.awaitSettled());
-            monitor.await(context.phase()::isLinked, context.answer("commit"));
-            throwIfRolledBack(transaction.doom());
-            if (!transaction.isEmpty()) {
-                transaction.commit();
-                throwIfRolledBack(transaction.awaitSettled());
-                receiving.forgetSettled();
-            }
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** A commit that was refused has done nothing; the broker wants to be told that the transaction is over. */
-    private void throwIfRolledBack(Failure reason) throws JMSException {
-        if (reason != null) {
-            recoverAll();
-            throw Transaction.rolledBack(reason);
-        }
+        commit("commit", Transaction::rolledBack);
     }
 
     /**
@@ -414,15 +396,21 @@ public final class ClientSession implements SessionBranches.Owner {
      *     what is still there comes again
      */
     public void acknowledge() throws JMSException {
+        commit("acknowledge", reason -> Transaction.taken());
+    }
+
+    private void commit(String what, Function<Failure, JMSException> rejection) throws JMSException {
         monitor.lock();
         try {
             checkNotEnded();
-            throwIfTaken(transaction.awaitSettled());
-            monitor.await(context.phase()::isLinked, context.answer("acknowledge"));
-            throwIfTaken(transaction.doom());
+            throwIfRejected(transaction.awaitSettled(), rejection);
+            monitor.await(this::canCommit, context.answer(what));
+            // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
+            checkNotEnded();
+            throwIfRejected(transaction.doom(), rejection);
             if (!transaction.isEmpty()) {
                 transaction.commit();
-                throwIfTaken(transaction.awaitSettled());
+                throwIfRejected(transaction.awaitSettled(), rejection);
                 receiving.forgetSettled();
             }
         } finally {
@@ -430,10 +418,16 @@ public final class ClientSession implements SessionBranches.Owner {
         }
     }
 
-    private void throwIfTaken(Failure reason) throws JMSException {
+    /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
+    private boolean canCommit() {
+        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isOver();
+    }
+
+    /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
+    private void throwIfRejected(Failure reason, Function<Failure, JMSException> rejection) throws JMSException {
         if (reason != null) {
             recoverAll();
-            throw Transaction.taken();
+            throw rejection.apply(reason);
         }
     }
 
@@ -447,6 +441,7 @@ public final class ClientSession implements SessionBranches.Owner {
         try {
             checkNotEnded();
             monitor.await(context.phase()::isLinked, context.answer("acknowledge"));
+            checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
                 isTaken = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge") != null;

@@ -3,17 +3,22 @@ package io.epona.jms.link;
 import io.epona.jms.session.Failure;
 import io.epona.jms.session.FrameWriter;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.FrameLink;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps a quiet socket alive, and ends one on which nothing comes any more. Event loop only. */
+/** Keeps a quiet socket alive, and ends one on which nothing comes any more. Event loop only, unless stated. */
 final class Heartbeats {
     private static final int SILENCE_LIMIT = 3;
 
     private final EventLoop loop;
     private final FrameWriter writer;
     private ScheduledFuture<?> ticks;
+    /** Null while there is no socket. */
+    private volatile FrameLink link;
+    /** When a caller was first seen waiting since the last read. Guarded by this. */
+    private long waitingSinceNs = System.nanoTime();
 
     Heartbeats(EventLoop loop, FrameWriter writer) {
         this.loop = loop;
@@ -22,6 +27,7 @@ final class Heartbeats {
 
     void start(FrameReader reader, long intervalMs) {
         stop();
+        link = reader.link();
         // Twice per interval, so that no silence lasts much longer than one.
         long periodMs = Math.max(1, intervalMs / 2);
         ticks = loop.scheduleWithFixedDelay(
@@ -31,7 +37,21 @@ final class Heartbeats {
                 TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * How long the socket has been silent although a response is due; to be called only while one is. All callers share the
+     * start, so that closing many sessions one after the other waits once. Any thread.
+     */
+    synchronized long unresponsiveNs() {
+        FrameLink current = link;
+        long nowNs = System.nanoTime();
+        if (current == null || current.lastReadNs() - waitingSinceNs >= 0) {
+            waitingSinceNs = nowNs;
+        }
+        return nowNs - waitingSinceNs;
+    }
+
     void stop() {
+        link = null;
         if (ticks != null) {
             ticks.cancel(false);
             ticks = null;

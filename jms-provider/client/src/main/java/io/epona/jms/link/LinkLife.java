@@ -113,6 +113,11 @@ final class LinkLife implements FrameReader.Owner {
         return current == LinkState.LIVE || current == LinkState.IDLE;
     }
 
+    /** See {@link Heartbeats#unresponsiveNs}; any thread. */
+    long unresponsiveNs() {
+        return heartbeats.unresponsiveNs();
+    }
+
     private void moveTo(LinkState next) {
         if (!state.permits(next)) {
             throw new IllegalStateException("connection state may not change: from=" + state + " to=" + next);
@@ -295,7 +300,8 @@ final class LinkLife implements FrameReader.Owner {
         if (FINAL.contains(reason.code())) {
             dialer.stop();
             moveTo(LinkState.NEW);
-            fail(waiting, reason);
+            boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
+            fail(waiting, isOfLogin ? new Failure(reason.code(), reason.text() + "; check the credentials") : reason);
         } else {
             if (state == LinkState.GREETING) {
                 moveTo(LinkState.DIALING);
@@ -338,7 +344,10 @@ final class LinkLife implements FrameReader.Owner {
             loop.schedule(this::dialAgain, firstPauses.nextDelayMs(), TimeUnit.MILLISECONDS);
         } else {
             moveTo(LinkState.NEW);
-            fail(waiting, new Failure(reason.code(), "no broker could be reached: tried=" + reason.text()));
+            // A rejection names its own remedy.
+            boolean needsAdvice = reason.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
+            String advice = needsAdvice ? "; is it running? If so, " + FrameReader.PORT_ADVICE : "";
+            fail(waiting, new Failure(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
         }
     }
 

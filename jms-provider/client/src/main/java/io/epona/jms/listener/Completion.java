@@ -4,13 +4,15 @@ import io.epona.jms.link.ClientSession;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
 
 /**
  * A send whose outcome a listener is to hear.
  *
  * @param sequence 0 if the send needs no confirmation
  */
-public record Completion(long sequence, Message message, CompletionListener listener, ClientSession session) {
+public record Completion(
+        long sequence, Message message, CompletionListener listener, ClientSession session, MessageProducer producer) {
     /** Lock held. */
     boolean isReady() {
         return sequence == 0 || session.isSettled(sequence);

@@ -6,6 +6,7 @@ import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FreshQueue;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
 
 /**
  * Tells completion listeners how the sends of a session went: one after the other, in the order of sending, whatever a
@@ -18,6 +19,8 @@ public final class Completions {
     private long addedCount;
     /** So many of all are told at once, be their outcome known or not. */
     private long givenUpCount;
+    /** Of the listener that runs now, if one does; used by its thread only. */
+    private MessageProducer currentProducer;
 
     public Completions(SessionMonitor monitor, ListenerThreads threads) {
         this.monitor = monitor;
@@ -50,6 +53,7 @@ public final class Completions {
 
     private SessionWork next() {
         Completion first = untold.peek();
+        currentProducer = first == null ? null : first.producer();
         if (first == null) {
             return null;
         } else if (first.isReady()) {
@@ -81,6 +85,11 @@ public final class Completions {
     /** Whether a completion listener calls this. */
     public boolean isOwn() {
         return caller.isOwn();
+    }
+
+    /** Whether the completion listener of one of this producer's sends calls this. */
+    public boolean isListenerOf(MessageProducer producer) {
+        return isOwn() && currentProducer == producer;
     }
 
     /** @throws jakarta.jms.IllegalStateException if a completion listener calls, which would wait for itself */

@@ -231,7 +231,7 @@ public final class Receiving implements ConsumerEvents {
 
     /**
      * A receiver gives up: has the broker send what there is for it at this time, if that may not be here yet. To be followed
-     * by {@link #next}. Blocks for a round trip, as long as there is a link. Lock held.
+     * by {@link #next}. Blocks for a round trip, as long as there is a link and the broker is responsive. Lock held.
      *
      * @param hasNotWaited whether the receiver has left the broker no time
      */
@@ -252,11 +252,12 @@ public final class Receiving implements ConsumerEvents {
                 requests.begin(number -> Frames.look(number, consumer.number(), endsCredit), () -> {
                     if (endsCredit) {
                         consumer.prefetch().onEnded();
+                        // If the response is late, another receive may be waiting, and needs new credit.
+                        monitor.signalArrival();
                     }
                 });
-        monitor.awaitUninterruptibly(
-                () -> request.isAnswered() || !context.phase().isLinked() || monitor.isOver(),
-                context.answer("look for messages"));
+        monitor.awaitAnswer(
+                () -> request.isAnswered() || !context.phase().isLinked(), link.closeLimit(), "lookForMessages");
     }
 
     /** These deliveries are another session's from now on. Lock held. */

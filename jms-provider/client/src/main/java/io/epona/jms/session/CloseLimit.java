@@ -3,31 +3,36 @@ package io.epona.jms.session;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * How long a close waits for the broker, with all that it closes: the request timeout, but no longer than a socket may take
- * to connect while there is no link. Begins when it is made. Immutable.
+ * to connect while there is no link, or while the broker is unresponsive. Begins when it is made. Immutable.
  */
 public final class CloseLimit {
     private final long startNs = System.nanoTime();
     private final long timeoutNs;
     private final long outageNs;
+    private final LongSupplier unresponsiveNs;
 
-    private CloseLimit(long timeoutNs, long outageNs) {
+    private CloseLimit(long timeoutNs, long outageNs, LongSupplier unresponsiveNs) {
         this.timeoutNs = timeoutNs;
         this.outageNs = outageNs;
+        this.unresponsiveNs = unresponsiveNs;
     }
 
     /** For a time, whatever there is of a link. */
     static CloseLimit ofMs(long timeoutMs) {
-        return new CloseLimit(TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE);
+        return new CloseLimit(TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE, () -> 0);
     }
 
-    public static CloseLimit of(EponaUri uri) {
+    /** @param unresponsiveNs how long the broker has sent nothing although a response is due; asked only while one is */
+    public static CloseLimit of(EponaUri uri, LongSupplier unresponsiveNs) {
         int timeoutMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
         return new CloseLimit(
                 timeoutMs == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeoutMs),
-                TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS)));
+                TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS)),
+                unresponsiveNs);
     }
 
     long elapsedMs() {
@@ -44,5 +49,14 @@ public final class CloseLimit {
         long nowNs = System.nanoTime();
         long remainingNs = timeoutNs - (nowNs - startNs);
         return isLinked ? remainingNs : Math.min(remainingNs, outageNs - (nowNs - sinceNs));
+    }
+
+    /**
+     * As {@link #remainingNs}, for a response that a working broker gives promptly. A frozen broker keeps its socket open, so
+     * the link is lost only after three heartbeats. Not for sends, which a full destination may delay.
+     */
+    long remainingForResponseNs(boolean isLinked, long sinceNs) {
+        long remainingNs = remainingNs(isLinked, sinceNs);
+        return isLinked ? Math.min(remainingNs, outageNs - unresponsiveNs.getAsLong()) : remainingNs;
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -182,7 +183,7 @@ public final class SessionMonitor {
      * The caller must report a timeout.
      */
     public boolean awaitAnswer(BooleanSupplier isDone, CloseLimit limit) {
-        return await(() -> isDone.getAsBoolean() || failure != null, limit, this::awaitAnswer) && isDone.getAsBoolean();
+        return awaitResponse(() -> isDone.getAsBoolean() || failure != null, limit) && isDone.getAsBoolean();
     }
 
     /**
@@ -192,7 +193,7 @@ public final class SessionMonitor {
      * @param what names the awaited event in the log
      */
     public void awaitAnswer(BooleanSupplier isDone, CloseLimit limit, String what) {
-        if (!await(() -> isDone.getAsBoolean() || isOver(), limit, this::awaitAnswer)) {
+        if (!awaitResponse(() -> isDone.getAsBoolean() || isOver(), limit)) {
             WaitTimeouts.warn(what, limit.elapsedMs());
         }
     }
@@ -206,7 +207,7 @@ public final class SessionMonitor {
      */
     public boolean awaitArrival(BooleanSupplier isDone, CloseLimit limit, String what) {
         assert isHeld();
-        boolean isInTime = await(isDone, limit, this::awaitArrival);
+        boolean isInTime = awaitArrivalWithin(isDone, limit);
         if (!isInTime) {
             WaitTimeouts.warn(what, limit.elapsedMs());
         }
@@ -221,7 +222,7 @@ public final class SessionMonitor {
     /** As {@link #awaitArrival(BooleanSupplier, CloseLimit, String)}, for a poll or backoff: expiry is not logged. */
     public boolean pollArrival(BooleanSupplier isDone, long timeoutMs) {
         assert isHeld();
-        return await(isDone, CloseLimit.ofMs(timeoutMs), this::awaitArrival);
+        return awaitArrivalWithin(isDone, CloseLimit.ofMs(timeoutMs));
     }
 
     /** One of the two ways to wait. */
@@ -229,11 +230,19 @@ public final class SessionMonitor {
         public void await(long timeoutNs) throws InterruptedException;
     }
 
-    private boolean await(BooleanSupplier isDone, CloseLimit limit, Turn turn) {
+    private boolean awaitResponse(BooleanSupplier isDone, CloseLimit limit) {
+        return await(isDone, () -> limit.remainingForResponseNs(isReachable, reachableSinceNs), this::awaitAnswer);
+    }
+
+    private boolean awaitArrivalWithin(BooleanSupplier isDone, CloseLimit limit) {
+        return await(isDone, () -> limit.remainingNs(isReachable, reachableSinceNs), this::awaitArrival);
+    }
+
+    private boolean await(BooleanSupplier isDone, LongSupplier remaining, Turn turn) {
         boolean wasInterrupted = false;
         boolean isInTime = true;
         while (isInTime && !isDone.getAsBoolean()) {
-            long remainingNs = limit.remainingNs(isReachable, reachableSinceNs);
+            long remainingNs = remaining.getAsLong();
             isInTime = remainingNs > 0;
             try {
                 if (isInTime) {

@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +117,37 @@ class CompletionTest {
         });
 
         assertEquals(IntStream.range(0, COUNT).boxed().toList(), heard);
+    }
+
+    @Test
+    void shouldLetACompletionListenerCloseAnotherProducerButNotItsOwn() throws Exception {
+        List<String> closes = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> areSent = new CompletableFuture<>();
+
+        List<Integer> heard = inListener(Session.AUTO_ACKNOWLEDGE, (session, own) -> {
+            MessageProducer other = session.createProducer(ORDERS);
+            Session otherSession = connection.createSession();
+            own.send(session.createMessage(), listener(1, () -> {
+                areSent.join();
+                Stream.of(own, other, otherSession, session, connection).forEach(each -> closes.add(close(each)));
+            }));
+            other.send(session.createMessage(), listener(2, () -> {}));
+            areSent.complete(null);
+            own.send(session.createMessage(), listener(3, () -> {}));
+            session.createProducer(ORDERS).close();
+        });
+
+        assertEquals(List.of("EPONA-5003", "closed", "closed", "EPONA-5003", "EPONA-5003"), closes);
+        assertEquals(List.of(1, 2, 3), heard, "the closed producer's pending send still completes");
+    }
+
+    private static String close(AutoCloseable closeable) {
+        try {
+            closeable.close();
+            return "closed";
+        } catch (Exception e) {
+            return ((JMSException) e).getErrorCode();
+        }
     }
 
     @Test

@@ -62,7 +62,7 @@ public interface FrameLink {
         close();
     }
 
-    /** When something last came from the peer, for this link or another one beside it, by {@link System#nanoTime}. */
+    /** When something last came from the peer, for this link or another one beside it, by {@link System#nanoTime}. Any thread. */
     long lastReadNs();
 
     /** What the certificate that the peer has shown calls it; empty without one. Event loop only. */

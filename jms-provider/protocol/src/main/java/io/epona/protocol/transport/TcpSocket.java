@@ -49,7 +49,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
     private TcpLink incoming;
 
     private int pausedCount;
-    private long lastReadNs = System.nanoTime();
+    private volatile long lastReadNs = System.nanoTime();
     private boolean isShareable;
     private boolean isClosedToOthers;
     private boolean isEnding;

@@ -35,7 +35,7 @@ final class VmLink implements FrameLink, OutboundBudget.Backlog {
     private VmLink peer;
     private FrameListener listener;
     private boolean isReading = true;
-    private long lastReadNs = System.nanoTime();
+    private volatile long lastReadNs = System.nanoTime();
     private boolean isClosed;
 
     private VmLink(String name, EventLoop loop) {
