@@ -120,6 +120,24 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-jms</artifactId>
+            <version>6.2.19</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-context</artifactId>
+            <version>6.2.19</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.tomcat.embed</groupId>
+            <artifactId>tomcat-embed-core</artifactId>
+            <version>11.0.29</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.jboss.logging</groupId>
             <artifactId>jboss-logging</artifactId>
             <version>3.6.1.Final</version>
@@ -250,6 +268,7 @@
                         <configuration>
                             <systemPropertyVariables>
                                 <epona.faultMinutes>60</epona.faultMinutes>
+                                <epona.closeMinutes>10</epona.closeMinutes>
                                 <epona.killRounds>1000</epona.killRounds>
                                 <epona.largeKillRounds>500</epona.largeKillRounds>
                                 <epona.largeSteps>50000</epona.largeSteps>
