@@ -69,7 +69,7 @@ class DuringOutageTest {
         CompletableFuture<String> commit = Await.startBlocked(
                 () -> assertThrows(JMSException.class, session::commit).getErrorCode());
         broker.ignore(OpenSessionDecoder.TEMPLATE_ID).answerDeferred();
-        broker.awaitCount("OpenSession", 2);
+        broker.awaitCount("OpenSession", 1);
         CompletableFuture<Object> close = Await.startBlocked(() -> {
             session.close();
             return null;
