@@ -1,11 +1,15 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.session.CloseLimit;
 import io.epona.jms.session.Frame;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.jms.session.SessionRequests;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.WaitTimeouts;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Set;
@@ -256,8 +260,15 @@ public final class Receiving implements ConsumerEvents {
                         monitor.signalArrival();
                     }
                 });
-        monitor.awaitAnswer(
-                () -> request.isAnswered() || !context.phase().isLinked(), link.closeLimit(), "lookForMessages");
+        CloseLimit limit = link.closeLimit();
+        if (monitor.awaitAnswer(() -> request.isAnswered() || !context.phase().isLinked() || monitor.isOver(), limit)) {
+            return;
+        } else if (limit.hasRequestTimedOut()) {
+            // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
+            throw JmsErrors.of(
+                    ErrorCode.OUTCOME_UNKNOWN, "no answer in time: look for messages waitedMs=" + limit.elapsedMs());
+        }
+        WaitTimeouts.warn("lookForMessages", limit.elapsedMs());
     }
 
     /** These deliveries are another session's from now on. Lock held. */

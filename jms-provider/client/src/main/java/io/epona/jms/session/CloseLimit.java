@@ -35,7 +35,12 @@ public final class CloseLimit {
                 unresponsiveNs);
     }
 
-    long elapsedMs() {
+    /** Whether the whole request timeout has passed, and not only the shorter limit for an outage. */
+    public boolean hasRequestTimedOut() {
+        return System.nanoTime() - startNs >= timeoutNs;
+    }
+
+    public long elapsedMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
 
