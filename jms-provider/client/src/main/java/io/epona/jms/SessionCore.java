@@ -266,11 +266,16 @@ final class SessionCore {
                 link.receiving().open(link.administration().located(source)));
         monitor.lock();
         try {
-            consumers.add(consumer);
+            if (!isClosed) {
+                consumers.add(consumer);
+                return consumer;
+            }
         } finally {
             monitor.unlock();
         }
-        return consumer;
+        // A concurrent close has missed this consumer, and would not wait for its acknowledgements.
+        consumer.close();
+        throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
     }
 
     /** The consumer is closed. */

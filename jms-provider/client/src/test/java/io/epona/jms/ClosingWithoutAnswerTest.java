@@ -10,6 +10,7 @@ import io.epona.protocol.wire.AcknowledgeDecoder;
 import io.epona.protocol.wire.CloseConsumerDecoder;
 import io.epona.protocol.wire.CloseSessionDecoder;
 import io.epona.protocol.wire.HelloDecoder;
+import io.epona.protocol.wire.OpenConsumerDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import io.epona.testing.ExpectsBackgroundFailure;
 import jakarta.jms.CompletionListener;
@@ -223,6 +224,29 @@ class ClosingWithoutAnswerTest {
         context.close();
 
         assertEquals("EPONA-5002", Await.result(opening));
+    }
+
+    /** Its automatic acknowledgements would follow the close of the session, and be dropped. */
+    @Test
+    void shouldNotReturnAConsumerThatOpensWhileItsSessionCloses() throws Exception {
+        open("connectTimeoutMs=5000");
+        Session session = connection.createSession();
+        broker.defer(OpenConsumerDecoder.TEMPLATE_ID);
+        broker.defer(CloseSessionDecoder.TEMPLATE_ID);
+        CompletableFuture<String> opening =
+                Await.startBlocked(() -> assertThrows(JMSException.class, () -> session.createConsumer(ORDERS))
+                        .getErrorCode());
+        broker.awaitCount("OpenConsumer", 1);
+        CompletableFuture<Object> close = Await.startBlocked(() -> {
+            session.close();
+            return null;
+        });
+        broker.awaitCount("CloseSession", 1);
+
+        broker.answerDeferred();
+
+        assertEquals("EPONA-5002", Await.result(opening));
+        Await.result(close);
     }
 
     @Test

@@ -22,6 +22,12 @@ final class Ledger {
     private final Map<Integer, Outcome> sent = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> consumed = new ConcurrentHashMap<>();
     private final Set<Integer> possiblyConsumed = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, String> deliveries = new ConcurrentHashMap<>();
+
+    /** Keeps the circumstances of a delivery for the message of a failure. */
+    void onDelivered(int id, String description) {
+        deliveries.merge(id, description, (earlier, later) -> earlier + " then " + later);
+    }
 
     int nextId() {
         return lastId.incrementAndGet();
@@ -58,7 +64,10 @@ final class Ledger {
         assertEquals(Set.of(), outstanding(), "lost");
         Set<Integer> doubled = new TreeSet<>(consumed.keySet());
         doubled.removeIf(id -> consumed.get(id) == 1);
-        assertEquals(Set.of(), doubled, "consumed twice");
+        assertEquals(
+                Set.of(),
+                doubled,
+                () -> "consumed twice: " + doubled.stream().map(deliveries::get).toList());
         Set<Integer> rolledBack = sentWith(Outcome.ROLLED_BACK);
         rolledBack.retainAll(consumed.keySet());
         assertEquals(Set.of(), rolledBack, "rolled back, but delivered");

@@ -6,6 +6,7 @@ import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -104,6 +105,13 @@ final class Workload {
             return;
         }
         int id = Integer.parseInt(message.getBody(String.class));
+        String delivery = "mode=%d count=%d thread=%s time=%s"
+                .formatted(
+                        mode,
+                        message.getIntProperty("JMSXDeliveryCount"),
+                        Thread.currentThread().getName(),
+                        Clock.systemUTC().instant());
+        round.ledger().onDelivered(id, delivery);
         if (mode == Session.AUTO_ACKNOWLEDGE || mode == Session.DUPS_OK_ACKNOWLEDGE) {
             round.onAutoAcknowledged(id);
         } else {
