@@ -44,7 +44,7 @@ class RunSystemTest {
         assertEquals(
                 List.of(),
                 classes.stream()
-                        .filter(line -> line.matches(".* io\\.epona\\.\\S+Event .*"))
+                        .filter(line -> line.matches(".* io\\.epona\\.(?!shaded\\.)\\S+Event .*"))
                         .toList());
     }
 

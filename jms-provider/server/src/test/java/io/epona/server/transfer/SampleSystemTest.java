@@ -123,13 +123,14 @@ class SampleSystemTest {
     }
 
     @Test
-    void shouldBeWhatTheManualQuotesAndNames() throws IOException {
+    void shouldBeWhatTheManualQuotesAndNames() throws Exception {
         assertQuoted(
                 "transactions.md",
                 OutcomeSample.class,
                 NarayanaSample.class,
                 NamedResource.class,
-                AtomikosSample.class);
+                AtomikosSample.class,
+                Class.forName("io.epona.server.jms.container.AtomikosPropertiesTest"));
         assertQuoted("groups.md", GroupSample.class);
         assertQuoted("replay.md", ReplaySample.class);
         assertQuoted("search.md", SearchSample.class);

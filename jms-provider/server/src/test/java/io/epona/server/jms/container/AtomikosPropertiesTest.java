@@ -21,13 +21,15 @@ class AtomikosPropertiesTest extends SecuredBrokerTest {
         settings.setProperty("com.atomikos.icatch.log_base_dir", directory.toString());
         UserTransactionServiceImp service = new UserTransactionServiceImp(settings);
         service.init();
+        String uri = uri();
+        String password = "secret";
         AtomikosConnectionFactoryBean factory = new AtomikosConnectionFactoryBean();
         try {
             factory.setUniqueResourceName("epona");
             factory.setXaConnectionFactoryClassName("io.epona.jms.EponaXAConnectionFactory");
-            factory.getXaProperties().setProperty("url", uri());
+            factory.getXaProperties().setProperty("url", uri);
             factory.getXaProperties().setProperty("userName", "alice");
-            factory.getXaProperties().setProperty("password", "secret");
+            factory.getXaProperties().setProperty("password", password);
             factory.init();
             UserTransactionImp transaction = new UserTransactionImp();
 
