@@ -636,27 +636,5 @@
                 </plugins>
             </build>
         </profile>
-        <!-- What the specification's own suite has for web applications and beans, from -Depona.suite=DIRECTORY. -->
-        <profile>
-            <id>suite</id>
-            <properties>
-                <epona.test.timeout>30m</epona.test.timeout>
-                <epona.test.forkTimeout>12h</epona.test.forkTimeout>
-                <surefire.timeout>45000</surefire.timeout>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <configuration>
-                            <includes>
-                                <include>**/SuiteIT.java</include>
-                            </includes>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
     </profiles>
 </project>
