@@ -10,18 +10,14 @@ import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.Recorded;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
-import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 /** The queues, topics and durable subscriptions that exist. They are created on first use, unless that is turned off. */
-public final class Destinations implements Recorded {
+public final class Destinations {
     private static final int NO_NUMBER = 0;
 
     private final EffectWriter effects;
@@ -35,14 +31,7 @@ public final class Destinations implements Recorded {
     private final Map<SubscriptionKey, DurableSubscription> subscriptions = new HashMap<>();
     private final Int2ObjectHashMap<MessageQueue> queuesByNumber = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<Topic> topicsByNumber = new Int2ObjectHashMap<>();
-    /** Where the journal last says that a queue, topic or subscription exists, by its number. */
-    private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
-
-    /** Records to be written again, since the journal has them only before {@link #repeatedBefore}, where it will be cut. */
-    private final Queue<Consumer<EffectWriter>> repetitions = new ArrayDeque<>();
-
-    private long repeatedBefore;
-
+    private final DestinationRecords records;
     private final TemporaryDestinations temporaries =
             new TemporaryDestinations(name -> newVolatileQueue(QueueName.ofQueue(name)));
 
@@ -62,12 +51,18 @@ public final class Destinations implements Recorded {
         this.deadlines = deadlines;
         this.policies = policies;
         this.targets = targets;
+        this.records = new DestinationRecords(policies, queues, queuesByNumber, topics, subscriptions);
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
         MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines);
         targets.backlogs().index(queue);
         return queue;
+    }
+
+    /** The journal records of the destinations, for checkpoints and compaction. */
+    public Recorded records() {
+        return records;
     }
 
     public Targets targets() {
@@ -110,7 +105,7 @@ public final class Destinations implements Recorded {
         if (topic == null) {
             DestinationName.check(name);
             topic = restoreTopic(lastNumber + 1, name, 0);
-            record(topic, effects);
+            records.record(topic, effects);
         }
         return topic;
     }
@@ -127,7 +122,7 @@ public final class Destinations implements Recorded {
         if (queue == null) {
             DestinationName.check(name);
             queue = restoreQueue(lastNumber + 1, name, 0);
-            record(queue, effects);
+            records.record(queue, effects);
         }
         return queue;
     }
@@ -181,28 +176,8 @@ public final class Destinations implements Recorded {
         DestinationName.check(key.name());
         topics.checkRoom(terms.topic());
         DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, terms, 0);
-        record(subscription, effects);
+        records.record(subscription, effects);
         return subscription;
-    }
-
-    private void record(MessageQueue queue, EffectWriter to) {
-        to.destinationCreated(queue.number(), true, queue.name());
-        recordedAt.put(queue.number(), to.lastPosition());
-        writeProperties(queue.number(), queue.name(), false, to);
-    }
-
-    private void record(Topic topic, EffectWriter to) {
-        to.destinationCreated(topic.number(), false, topic.name());
-        recordedAt.put(topic.number(), to.lastPosition());
-        writeProperties(topic.number(), topic.name(), true, to);
-    }
-
-    /** Properties are written behind the record that says that their destination exists: recovery must know it first. */
-    private void writeProperties(int number, String name, boolean isTopic, EffectWriter to) {
-        DestinationProperties properties = policies.properties(name, isTopic);
-        if (!properties.isEmpty()) {
-            to.propertiesSet(number, properties.values());
-        }
     }
 
     public DestinationProperties properties(String name, boolean isTopic) {
@@ -239,97 +214,6 @@ public final class Destinations implements Recorded {
         }
     }
 
-    private void record(DurableSubscription subscription, EffectWriter to) {
-        write(subscription, to);
-        recordedAt.put(subscription.queue().number(), to.lastPosition());
-    }
-
-    private static void write(DurableSubscription subscription, EffectWriter to) {
-        SubscriptionKey key = subscription.key();
-        Terms terms = subscription.terms();
-        to.subscriptionCreated(new EffectWriter.SubscriptionFields(
-                subscription.queue().number(),
-                terms.topic().number(),
-                terms.isShared(),
-                terms.isNoLocal(),
-                key.clientId(),
-                key.name(),
-                Selectors.text(terms.selector())));
-    }
-
-    /** Records of all queues, topics and subscriptions; a topic comes before its subscriptions. */
-    @Override
-    public List<Consumer<EffectWriter>> statements() {
-        List<Consumer<EffectWriter>> statements = new ArrayList<>();
-        queues.values()
-                .forEach(queue -> statements.add(to -> {
-                    to.destinationCreated(queue.number(), true, queue.name());
-                    writeProperties(queue.number(), queue.name(), false, to);
-                }));
-        topics.all()
-                .forEach(topic -> statements.add(to -> {
-                    to.destinationCreated(topic.number(), false, topic.name());
-                    writeProperties(topic.number(), topic.name(), true, to);
-                }));
-        subscriptions.values().forEach(subscription -> statements.add(to -> write(subscription, to)));
-        return statements;
-    }
-
-    /** Subscriptions are written behind their topics: recovery, which reads from the position on, must know those first. */
-    @Override
-    public boolean recordAgain(long position, EffectWriter to, int limit) {
-        if (position != repeatedBefore) {
-            // The list is made once. There may be very many, and each step would look at nearly all of them.
-            repeatedBefore = position;
-            repetitions.clear();
-            listRepetitions(position);
-        }
-        for (int i = 0; i < limit && !repetitions.isEmpty(); i++) {
-            repetitions.poll().accept(to);
-        }
-        return repetitions.isEmpty();
-    }
-
-    @Override
-    public long recordedLength() {
-        // Roughly: a name, and what is around it.
-        return 64L * recordedAt.size();
-    }
-
-    private void listRepetitions(long position) {
-        // Where all are recorded lies together, while thousands of queues do not.
-        recordedAt.forEachLong((number, recordedPosition) -> {
-            MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
-            if (queue != null && !queue.fullName().isTopic()) {
-                repeat(queue.number(), to -> record(queue, to));
-            }
-        });
-        topics.all().stream()
-                .filter(topic -> recordedAt.get(topic.number()) < position)
-                .forEach(topic -> repeat(topic.number(), to -> record(topic, to)));
-        // Subscriptions are listed when their topics have been written: there may be new ones by then.
-        repetitions.add(to -> listSubscriptions(position));
-    }
-
-    private void listSubscriptions(long position) {
-        for (DurableSubscription subscription : subscriptions.values()) {
-            int number = subscription.queue().number();
-            long from = Math.max(position, recordedAt.get(subscription.topic().number()));
-            if (recordedAt.get(number) < from) {
-                repeat(number, to -> record(subscription, to));
-            }
-        }
-    }
-
-    /** A record is not written again if what it creates is deleted before its turn comes. */
-    private void repeat(int number, Consumer<EffectWriter> statement) {
-        repetitions.add(to -> {
-            if (recordedAt.containsKey(number)) {
-                statement.accept(to);
-            }
-        });
-    }
-
     public int lastNumber() {
         return lastNumber;
     }
@@ -347,7 +231,7 @@ public final class Destinations implements Recorded {
     private void forgetSubscription(DurableSubscription subscription) {
         subscriptions.remove(subscription.key());
         queuesByNumber.remove(subscription.queue().number());
-        recordedAt.remove(subscription.queue().number());
+        records.forget(subscription.queue().number());
         subscription.topic().remove(subscription.queue());
     }
 
@@ -398,7 +282,7 @@ public final class Destinations implements Recorded {
 
     private void note(int number, long position) {
         resumeAfter(number);
-        recordedAt.put(number, position);
+        records.setPosition(number, position);
     }
 
     public void restoreDeletion(int number) {
@@ -428,7 +312,7 @@ public final class Destinations implements Recorded {
         }
         targets.remove(queue.name(), true);
         queuesByNumber.remove(queue.number());
-        recordedAt.remove(queue.number());
+        records.forget(queue.number());
         queue.retire();
     }
 
@@ -437,7 +321,7 @@ public final class Destinations implements Recorded {
         policies.set(topic.name(), true, DestinationProperties.NONE);
         targets.remove(topic.name(), false);
         topicsByNumber.remove(topic.number());
-        recordedAt.remove(topic.number());
+        records.forget(topic.number());
     }
 
     public void restoreDestinationDeletion(int number) {

@@ -87,6 +87,6 @@ public record BrokerState(
 
     /** The parts that have to be said again when the log loses its start, in the order in which that may be done. */
     public List<Recorded> recorded() {
-        return List.of(effects().format(), destinations, producers, large, branches, schedules, history);
+        return List.of(effects().format(), destinations.records(), producers, large, branches, schedules, history);
     }
 }

@@ -1,0 +1,165 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.Recorded;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Writes the journal records that create queues, topics and durable subscriptions, and rewrites them for checkpoints
+ * and compaction. It reads the tables of {@link Destinations} and never changes them.
+ */
+final class DestinationRecords implements Recorded {
+    private final Policies policies;
+    private final Map<String, MessageQueue> queues;
+    private final Int2ObjectHashMap<MessageQueue> queuesByNumber;
+    private final Topics topics;
+    private final Map<SubscriptionKey, DurableSubscription> subscriptions;
+    /** Where the journal last says that a queue, topic or subscription exists, by its number. */
+    private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
+
+    /** Records to be written again, since the journal has them only before {@link #repeatedBefore}, where it will be cut. */
+    private final Queue<Consumer<EffectWriter>> repetitions = new ArrayDeque<>();
+
+    private long repeatedBefore;
+
+    DestinationRecords(
+            Policies policies,
+            Map<String, MessageQueue> queues,
+            Int2ObjectHashMap<MessageQueue> queuesByNumber,
+            Topics topics,
+            Map<SubscriptionKey, DurableSubscription> subscriptions) {
+        this.policies = policies;
+        this.queues = queues;
+        this.queuesByNumber = queuesByNumber;
+        this.topics = topics;
+        this.subscriptions = subscriptions;
+    }
+
+    void setPosition(int number, long position) {
+        recordedAt.put(number, position);
+    }
+
+    void forget(int number) {
+        recordedAt.remove(number);
+    }
+
+    void record(MessageQueue queue, EffectWriter to) {
+        to.destinationCreated(queue.number(), true, queue.name());
+        recordedAt.put(queue.number(), to.lastPosition());
+        writeProperties(queue.number(), queue.name(), false, to);
+    }
+
+    void record(Topic topic, EffectWriter to) {
+        to.destinationCreated(topic.number(), false, topic.name());
+        recordedAt.put(topic.number(), to.lastPosition());
+        writeProperties(topic.number(), topic.name(), true, to);
+    }
+
+    void record(DurableSubscription subscription, EffectWriter to) {
+        write(subscription, to);
+        recordedAt.put(subscription.queue().number(), to.lastPosition());
+    }
+
+    /** Properties are written behind the record that says that their destination exists: recovery must know it first. */
+    private void writeProperties(int number, String name, boolean isTopic, EffectWriter to) {
+        DestinationProperties properties = policies.properties(name, isTopic);
+        if (!properties.isEmpty()) {
+            to.propertiesSet(number, properties.values());
+        }
+    }
+
+    private static void write(DurableSubscription subscription, EffectWriter to) {
+        SubscriptionKey key = subscription.key();
+        Terms terms = subscription.terms();
+        to.subscriptionCreated(new EffectWriter.SubscriptionFields(
+                subscription.queue().number(),
+                terms.topic().number(),
+                terms.isShared(),
+                terms.isNoLocal(),
+                key.clientId(),
+                key.name(),
+                Selectors.text(terms.selector())));
+    }
+
+    /** Records of all queues, topics and subscriptions; a topic comes before its subscriptions. */
+    @Override
+    public List<Consumer<EffectWriter>> statements() {
+        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+        queues.values()
+                .forEach(queue -> statements.add(to -> {
+                    to.destinationCreated(queue.number(), true, queue.name());
+                    writeProperties(queue.number(), queue.name(), false, to);
+                }));
+        topics.all()
+                .forEach(topic -> statements.add(to -> {
+                    to.destinationCreated(topic.number(), false, topic.name());
+                    writeProperties(topic.number(), topic.name(), true, to);
+                }));
+        subscriptions.values().forEach(subscription -> statements.add(to -> write(subscription, to)));
+        return statements;
+    }
+
+    /** Subscriptions are written behind their topics: recovery, which reads from the position on, must know those first. */
+    @Override
+    public boolean recordAgain(long position, EffectWriter to, int limit) {
+        if (position != repeatedBefore) {
+            // The list is made once. There may be very many, and each step would look at nearly all of them.
+            repeatedBefore = position;
+            repetitions.clear();
+            listRepetitions(position);
+        }
+        for (int i = 0; i < limit && !repetitions.isEmpty(); i++) {
+            repetitions.poll().accept(to);
+        }
+        return repetitions.isEmpty();
+    }
+
+    @Override
+    public long recordedLength() {
+        // Roughly: a name, and what is around it.
+        return 64L * recordedAt.size();
+    }
+
+    private void listRepetitions(long position) {
+        // Where all are recorded lies together, while thousands of queues do not.
+        recordedAt.forEachLong((number, recordedPosition) -> {
+            MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
+            if (queue != null && !queue.fullName().isTopic()) {
+                repeat(queue.number(), to -> record(queue, to));
+            }
+        });
+        topics.all().stream()
+                .filter(topic -> recordedAt.get(topic.number()) < position)
+                .forEach(topic -> repeat(topic.number(), to -> record(topic, to)));
+        // Subscriptions are listed when their topics have been written: there may be new ones by then.
+        repetitions.add(to -> listSubscriptions(position));
+    }
+
+    private void listSubscriptions(long position) {
+        for (DurableSubscription subscription : subscriptions.values()) {
+            int number = subscription.queue().number();
+            long from = Math.max(position, recordedAt.get(subscription.topic().number()));
+            if (recordedAt.get(number) < from) {
+                repeat(number, to -> record(subscription, to));
+            }
+        }
+    }
+
+    /** A record is not written again if what it creates is deleted before its turn comes. */
+    private void repeat(int number, Consumer<EffectWriter> statement) {
+        repetitions.add(to -> {
+            if (recordedAt.containsKey(number)) {
+                statement.accept(to);
+            }
+        });
+    }
+}
