@@ -4,6 +4,7 @@ import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.Rescheduling;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -46,10 +47,10 @@ public final class DueMessages {
         for (int left = RUN_LIMIT; chunk != null; left--) {
             MessageQueue queue = MessageQueue.of(chunk);
             if (!queue.awaitedHolders().isEmpty()) {
-                queue.postpone(chunk, nowMs + HOLDER_CHECK_MS);
+                Rescheduling.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else {
                 expiry.begin(nowMs);
-                queue.onDeadline(chunk, nowMs, expiry);
+                Rescheduling.onDeadline(queue, chunk, nowMs, expiry);
                 expiry.end(queue);
             }
             chunk = left > 1 ? deadlines.pollDue(nowMs) : null;

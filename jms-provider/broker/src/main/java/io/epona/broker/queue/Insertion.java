@@ -25,7 +25,7 @@ public final class Insertion {
             return;
         }
         assert queue.lockedCount() == 0 && !lane.find(entry.number()) : "message is there, or others are in flight";
-        queue.restore(
+        queue.recovery().restore(
                 entry.number(), entry.position(), entry.length(), entry.priority(), 0, entry.dueMs(), entry.traits());
         queue.addedCount++;
         queue.delayedCount += entry.dueMs() == 0 ? 0 : 1;

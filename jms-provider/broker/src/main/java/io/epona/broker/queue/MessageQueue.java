@@ -16,24 +16,22 @@ public final class MessageQueue {
     private final QueueName name;
     private final boolean isDurable;
     private final Consumer<MessageQueue> onWork;
-    private final Deadlines deadlines;
+    final Deadlines deadlines;
     final Lane[] lanes = new Lane[PRIORITIES];
     private final ConsumerLine line = new ConsumerLine(lanes, this::wake);
     private final AwaitedHolders awaitedHolders = new AwaitedHolders(this::wake);
-    /** Recovery: whether a message has a group. */
-    private boolean isGrouped;
+    private final QueueRecovery recovery = new QueueRecovery(this);
 
     private Withheld withheld;
 
     private boolean isScheduled;
     private long newsPosition = -1;
     private boolean isDiscarded;
-    private long messageCount;
-    private long byteCount;
+    long messageCount;
+    long byteCount;
     private int consumerCount;
     long delayedCount;
     long addedCount;
-    long recoveredCount;
     EntryObserver observer;
 
     /** An empty JMS queue, whose messages become due only if its owner looks. */
@@ -47,7 +45,7 @@ public final class MessageQueue {
      * @param number of it in the journal
      * @param isDurable whether its persistent messages survive a restart
      * @param onWork called when there may be something to dispatch
-     * @param deadlines where its runs of messages wait for their times, until {@link #onDeadline}
+     * @param deadlines where its runs of messages wait for their times, until {@link Rescheduling#onDeadline}
      */
     public MessageQueue(
             int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, Deadlines deadlines) {
@@ -93,6 +91,11 @@ public final class MessageQueue {
         return byteCount;
     }
 
+    /** Rebuilds this queue from the journal. */
+    public QueueRecovery recovery() {
+        return recovery;
+    }
+
     /** Empties a deleted queue for good: a stale reference finds no entry in it, and cannot add one. */
     public void retire() {
         isDiscarded = true;
@@ -108,7 +111,7 @@ public final class MessageQueue {
         line.setGroups(null);
     }
 
-    private void wake() {
+    void wake() {
         onWork.accept(this);
     }
 
@@ -178,7 +181,7 @@ public final class MessageQueue {
         }
     }
 
-    private Lane lane(int priority) {
+    Lane lane(int priority) {
         Lane lane = lanes[priority];
         if (lane == null) {
             lane = new Lane(this, deadlines);
@@ -197,61 +200,6 @@ public final class MessageQueue {
     void requireGroups() {
         if (line.groups() == null) {
             Groups.begin(lanes, line, this::wake);
-        }
-    }
-
-    /** Recovery: a message, which is there, belongs to a group. */
-    public void restoreGroup(long messageNumber, int priority, long group) {
-        isGrouped = true;
-        show(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
-    }
-
-    /**
-     * Recovery: adds a message, whatever its number, or says anew what is known of it. {@link #finishRecovery} follows
-     * before anything else than recovery is done.
-     */
-    public void restore(
-            long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
-        if (lane(priority).restore(messageNumber, position, length, expirationMs, dueMs, traits)) {
-            messageCount++;
-            byteCount += length;
-        }
-    }
-
-    /** Recovery: a message, if it is there, came back after so many deliveries and, unless 0, is due at a time. */
-    public void restoreReturn(long messageNumber, int deliveryCount, long dueMs) {
-        Lane lane = laneOf(messageNumber);
-        if (lane != null) {
-            lane.foundChunk().restoreReturn(lane.foundIndex(), deliveryCount, dueMs);
-        }
-    }
-
-    /** Recovery: takes over what was recovered for this queue before it was known by name. */
-    public void adopt(MessageQueue nameless) {
-        System.arraycopy(nameless.lanes, 0, lanes, 0, PRIORITIES);
-        for (Lane lane : lanes) {
-            if (lane != null) {
-                lane.moveTo(this, deadlines);
-            }
-        }
-        messageCount = nameless.messageCount;
-        byteCount = nameless.byteCount;
-        isGrouped = nameless.isGrouped;
-        nameless.awaitedHolders.all().forEach(awaitedHolders::add);
-    }
-
-    /** Recovery: all messages are there; those that were delayed until now or before are ready, others are counted. */
-    public void finishRecovery(long nowMs) {
-        shrinkIfIdle();
-        recoveredCount = messageCount;
-        delayedCount = 0;
-        for (Lane lane : lanes) {
-            if (lane != null) {
-                delayedCount += lane.rewind(nowMs);
-            }
-        }
-        if (isGrouped && messageCount > 0) {
-            forEach(Groups.begin(lanes, line, this::wake)::restore);
         }
     }
 
@@ -289,7 +237,7 @@ public final class MessageQueue {
     }
 
     /** A queue without messages and consumers keeps nothing that the next message could not have made anew. */
-    private void shrinkIfIdle() {
+    void shrinkIfIdle() {
         if (messageCount == 0 && consumerCount == 0) {
             Arrays.fill(lanes, null);
             line.setGroups(null);
@@ -358,7 +306,7 @@ public final class MessageQueue {
         makeReady(chunk, index);
     }
 
-    private void makeReady(EntryChunk chunk, int index) {
+    void makeReady(EntryChunk chunk, int index) {
         chunk.lane().putBack(chunk, index);
         line.onReturned(chunk, index);
         onWork.accept(this);
@@ -373,44 +321,13 @@ public final class MessageQueue {
         chunk.lane().delay(chunk, index, dueMs);
     }
 
-    /**
-     * A run of messages that came from {@link Deadlines#pollDue}: those that are due are ready from now on, and it waits
-     * for the next time of the others.
-     *
-     * @param onExpired is given those that have expired, and must remove or delay them
-     */
-    public void onDeadline(EntryChunk chunk, long nowMs, EntryVisitor onExpired) {
-        for (int i = 0; i < chunk.size(); i++) {
-            if (chunk.deadlineMs(i) > nowMs) {
-                continue;
-            }
-            // One that expires before it is due keeps its due time, also in the expiry queue.
-            if (chunk.state(i) == EntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
-                delayedCount--;
-                makeReady(chunk, i);
-            }
-            if (chunk.isExpired(i, nowMs)) {
-                onExpired.onEntry(chunk, i);
-            }
-        }
-        deadlines.remove(chunk);
-        if (chunk.liveCount() > 0) {
-            chunk.lane().requireDeadline(chunk);
-        }
-    }
-
-    /** Has a run of messages that came from {@link Deadlines#pollDue} wait for another time instead. */
-    public void postpone(EntryChunk chunk, long deadlineMs) {
-        deadlines.require(chunk, deadlineMs);
-    }
-
     /** Removes a message, be it ready, delayed or taken out of flight. */
     public void remove(EntryChunk chunk, int index) {
         takeOut(chunk, index);
         shrinkIfIdle();
     }
 
-    private void takeOut(EntryChunk chunk, int index) {
+    void takeOut(EntryChunk chunk, int index) {
         if (chunk.state(index) == EntryState.LOCKED) {
             line.onReleased();
         } else if (chunk.state(index) == EntryState.DELAYED) {
@@ -421,61 +338,12 @@ public final class MessageQueue {
         messageCount--;
     }
 
-    /** Removes the message with this number, if it is there; used in recovery. */
-    public void removeNumber(long messageNumber) {
-        Lane lane = laneOf(messageNumber);
-        if (lane != null) {
-            takeOut(lane.foundChunk(), lane.foundIndex());
-        }
-    }
-
-    /** Whether a message belongs to a group of which another consumer has something, or which waits. */
-    public boolean isGroupElsewhere(long messageNumber, QueueConsumer consumer) {
-        Lane lane = line.groups() == null ? null : laneOf(messageNumber);
-        return lane != null && line.groups().isElsewhere(consumer, lane.foundChunk(), lane.foundIndex());
-    }
-
-    /** Locks the message with this number for a resuming client that says it holds it, and shows it. */
-    public HeldState lockHeld(long messageNumber, EntryVisitor visitor) {
-        Lane lane = laneOf(messageNumber);
-        if (lane == null) {
-            return HeldState.GONE;
-        }
-        EntryChunk chunk = lane.foundChunk();
-        int index = lane.foundIndex();
-        if (chunk.state(index) != EntryState.READY) {
-            return HeldState.TAKEN;
-        }
-        lock(chunk, index);
-        visitor.onEntry(chunk, index);
-        return HeldState.LOCKED;
-    }
-
-    /** Recovery is over: locks the message with this number for a prepared branch and shows it, if it is there. */
-    public void lockNumber(long messageNumber, EntryVisitor visitor) {
-        Lane lane = laneOf(messageNumber);
-        if (lane == null) {
-            return;
-        }
-        EntryChunk chunk = lane.foundChunk();
-        int index = lane.foundIndex();
-        if (chunk.state(index) == EntryState.DELAYED) {
-            // The message was delayed before the branch consumed it.
-            delayedCount--;
-            makeReady(chunk, index);
-        }
-        if (chunk.state(index) == EntryState.READY) {
-            lock(chunk, index);
-            visitor.onEntry(chunk, index);
-        }
-    }
-
     /** Whether it and its messages are gone. */
     public boolean isDiscarded() {
         return isDiscarded;
     }
 
-    private Lane laneOf(long messageNumber) {
+    Lane laneOf(long messageNumber) {
         for (Lane lane : lanes) {
             if (lane != null && lane.find(messageNumber)) {
                 return lane;

@@ -33,7 +33,7 @@ public record QueueFigures(
                 queue.consumerCount(),
                 oldest,
                 queue.addedCount,
-                queue.recoveredCount + queue.addedCount - queue.messageCount());
+                queue.recovery().recoveredCount() + queue.addedCount - queue.messageCount());
     }
 
     private static long older(long number, long other) {

@@ -9,6 +9,7 @@ import io.epona.broker.effects.BranchPendingDecoder;
 import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.ConnectionId;
@@ -209,7 +210,7 @@ public final class BranchRecovery {
     private static void lock(Branch branch, MessageQueue queue, LongArrayList messageNumbers) {
         if (queue != null) {
             messageNumbers.forEachLong(number ->
-                    queue.lockNumber(number, (chunk, index) -> branch.work().addConsumed(queue, chunk, index)));
+                    HeldMessageLocks.lockNumber(queue, number, (chunk, index) -> branch.work().addConsumed(queue, chunk, index)));
         }
     }
 

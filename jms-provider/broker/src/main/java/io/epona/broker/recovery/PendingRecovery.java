@@ -82,10 +82,10 @@ public final class PendingRecovery {
             long dueMs = message.dueMs();
             MessageQueue messages = transaction.part((int) added.destination()).messages();
             int traits = EntryTraits.of(1, false, 0);
-            messages.restore(place, position, length, priority, message.expirationMs(), dueMs, traits);
+            messages.recovery().restore(place, position, length, priority, message.expirationMs(), dueMs, traits);
             long group = groups.groupOf(message);
             if (group != EntryGroup.NONE) {
-                messages.restoreGroup(place, priority, group);
+                messages.recovery().restoreGroup(place, priority, group);
             }
         }
     }
@@ -133,7 +133,7 @@ public final class PendingRecovery {
         long group = EntryGroup.asSent(chunk.group(index));
         for (int i = 0; i < targets.size(); i++) {
             MessageQueue queue = queues.apply(targets.getInt(i));
-            queue.restore(
+            queue.recovery().restore(
                     number,
                     chunk.position(index),
                     chunk.length(index),
@@ -142,7 +142,7 @@ public final class PendingRecovery {
                     chunk.dueMs(index),
                     traits);
             if (group != EntryGroup.NONE) {
-                queue.restoreGroup(number, walk.priority(), group);
+                queue.recovery().restoreGroup(number, walk.priority(), group);
             }
         }
     }

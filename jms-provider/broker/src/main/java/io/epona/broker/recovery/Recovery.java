@@ -296,9 +296,9 @@ public final class Recovery implements RecoveryHandler {
         for (int i = 0; i < targetCount; i++) {
             int traits = EntryTraits.of(targetCount, false, deliveryCounts[i]);
             MessageQueue queue = queue(targets[i]);
-            queue.restore(number, position, length, priority, message.expirationMs(), duesMs[i], traits);
+            queue.recovery().restore(number, position, length, priority, message.expirationMs(), duesMs[i], traits);
             if (group != EntryGroup.NONE) {
-                queue.restoreGroup(number, priority, group);
+                queue.recovery().restoreGroup(number, priority, group);
             }
         }
     }
@@ -319,14 +319,14 @@ public final class Recovery implements RecoveryHandler {
     private void removeMessages(MessagesRemovedDecoder effect) {
         MessageQueue queue = queue((int) effect.queue());
         for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
-            queue.removeNumber(removed.number());
+            queue.recovery().removeNumber(removed.number());
         }
     }
 
     private void returnMessages(MessagesReturnedDecoder effect) {
         MessageQueue queue = queue((int) effect.queue());
         for (MessagesReturnedDecoder.MessagesDecoder returned : effect.messages()) {
-            queue.restoreReturn(returned.number(), returned.deliveryCount(), returned.dueMs());
+            queue.recovery().restoreReturn(returned.number(), returned.deliveryCount(), returned.dueMs());
         }
     }
 
@@ -359,7 +359,7 @@ public final class Recovery implements RecoveryHandler {
     private void adoptNameless(MessageQueue queue) {
         MessageQueue former = nameless.remove(queue.number());
         if (former != null) {
-            queue.adopt(former);
+            queue.recovery().adopt(former);
         }
     }
 
@@ -397,7 +397,7 @@ public final class Recovery implements RecoveryHandler {
                 LOGGER.warn("messages of an unknown queue: number={} count={}", queue.number(), queue.messageCount());
             }
         }
-        destinations.durableQueues().forEach(queue -> queue.finishRecovery(nowMs));
+        destinations.durableQueues().forEach(queue -> queue.recovery().finishRecovery(nowMs));
         producers.abandonAll(nowMs);
         branches.finish(destinations::queueByNumber, nowMs);
         pending.finish(checkpointPosition);

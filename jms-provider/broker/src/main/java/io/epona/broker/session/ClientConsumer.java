@@ -11,6 +11,7 @@ import io.epona.broker.queue.DeliveryTarget;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryFilter;
 import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.HeldState;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
@@ -232,11 +233,11 @@ final class ClientConsumer implements DeliveryTarget {
         } else if (hasHoldEnded && !consumer.queue().awaitedHolders().isEmpty()) {
             // Of the holders that are awaited after a restart, one may have got the message meanwhile.
             return false;
-        } else if (hasHoldEnded && (consumer.isStandby() || queue().isGroupElsewhere(messageNumber, consumer))) {
+        } else if (hasHoldEnded && (consumer.isStandby() || HeldMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
             // Another consumer has taken over the exclusive queue, or the group of the message.
             return false;
         }
-        HeldState state = consumer.queue().lockHeld(messageNumber, (chunk, index) -> {
+        HeldState state = HeldMessageLocks.lockHeld(consumer.queue(), messageNumber, (chunk, index) -> {
             putBackAny(deliveryId, Long.MAX_VALUE);
             consumer.hold(deliveryId, chunk, index);
             if (hasHoldEnded && chunk.deliveryCount(index) == 0) {

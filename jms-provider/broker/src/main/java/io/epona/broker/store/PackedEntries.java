@@ -122,14 +122,14 @@ public final class PackedEntries {
             int traits = (int) get(buffer) << TRAITS_SHIFT;
             long expirationMs = get(buffer);
             long dueMs = get(buffer);
-            queue.restore(number, position, messageLength, priority, expirationMs, dueMs, traits);
+            queue.recovery().restore(number, position, messageLength, priority, expirationMs, dueMs, traits);
             values.addLong(number);
         }
         for (int i = 0; i < entryCount && length < offset + packedLength; i++) {
             long group = buffer.getLong(length, ByteOrder.LITTLE_ENDIAN);
             length += Long.BYTES;
             if (group != EntryGroup.NONE) {
-                queue.restoreGroup(values.getLong(i), priority, group);
+                queue.recovery().restoreGroup(values.getLong(i), priority, group);
             }
         }
         lastNumber = number;

@@ -7,6 +7,7 @@ import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryTraits;
 import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.queue.Rescheduling;
@@ -140,7 +141,7 @@ class BacklogIndexTest {
                 apply(entry, queue::remove);
             } else if (former == State.READY) {
                 entry.state = State.IN_FLIGHT;
-                queue.lockHeld(entry.number, (chunk, index) -> chunk.countDelivery(index));
+                HeldMessageLocks.lockHeld(queue, entry.number, (chunk, index) -> chunk.countDelivery(index));
             } else if (former == State.IN_FLIGHT && random.nextBoolean()) {
                 entry.state = State.AWAITING_REDELIVERY;
                 apply(entry, (chunk, index) -> queue.delay(chunk, index, LATER_MS));

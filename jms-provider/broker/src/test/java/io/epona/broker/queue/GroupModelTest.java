@@ -155,7 +155,7 @@ class GroupModelTest {
                         places.computeIfPresent(chunk.number(i), (n, place) -> place.now(EntryState.READY, null));
                     }
                 }
-                queue.onDeadline(chunk, nowMs, nothingExpires);
+                Rescheduling.onDeadline(queue, chunk, nowMs, nothingExpires);
             }
             Turn turn = new Turn();
             int left = 10_000;

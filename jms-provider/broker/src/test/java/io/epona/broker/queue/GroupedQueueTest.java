@@ -99,7 +99,7 @@ class GroupedQueueTest {
 
     private void dispatch(long nowMs) {
         for (EntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            queue.onDeadline(chunk, nowMs, queue::remove);
+            Rescheduling.onDeadline(queue, chunk, nowMs, queue::remove);
         }
         Turn turn = new Turn();
         int left = 100_000;

@@ -229,7 +229,7 @@ class MessageQueueTest {
         }
         QueueConsumer holder = new QueueConsumer(queue, new Recorder());
         queue.attach(holder);
-        assertEquals(HeldState.LOCKED, queue.lockHeld(3, (chunk, index) -> holder.hold(1, chunk, index)));
+        assertEquals(HeldState.LOCKED, HeldMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
         holder.takeInFlight(1, 1, (chunk, index) -> queue.putBack(chunk, index));
 
         consumer(10);
@@ -261,8 +261,8 @@ class MessageQueueTest {
         dispatch(ALL_DURABLE);
         QueueConsumer other = new QueueConsumer(queue, new Recorder());
 
-        assertEquals(HeldState.TAKEN, queue.lockHeld(1, (chunk, index) -> other.hold(1, chunk, index)));
-        assertEquals(HeldState.GONE, queue.lockHeld(77, (chunk, index) -> other.hold(2, chunk, index)));
+        assertEquals(HeldState.TAKEN, HeldMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
+        assertEquals(HeldState.GONE, HeldMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
     }
 
     @Test
@@ -322,7 +322,7 @@ class MessageQueueTest {
             } else if (!ready.isEmpty()) {
                 long number = ready.lastKey();
                 ready.remove(number);
-                queue.removeNumber(number);
+                queue.recovery().removeNumber(number);
             }
             assertEquals(ready.size() + inFlight.size(), queue.messageCount(), "seed=" + seed + " step=" + step);
         }

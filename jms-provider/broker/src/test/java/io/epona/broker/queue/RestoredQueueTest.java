@@ -17,7 +17,7 @@ class RestoredQueueTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
 
     private void restore(long number, long position) {
-        queue.restore(number, position, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
+        queue.recovery().restore(number, position, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
     }
 
     private Map<Long, Long> positions() {
@@ -55,7 +55,7 @@ class RestoredQueueTest {
             restore(number, 100_000 + number * 8);
         }
         restore(1_500, 200_000);
-        queue.finishRecovery(0);
+        queue.recovery().finishRecovery(0);
 
         assertEquals(2_999, queue.messageCount());
         assertEquals(200_000, positions().get(1_500L));
@@ -65,8 +65,8 @@ class RestoredQueueTest {
 
     @Test
     void shouldKeepTheDeliveryCountOfAMessageThatIsSaidAgain() {
-        queue.restore(1, 8, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 3));
-        queue.restore(1, 16, 100, PRIORITY, 0, 0, EntryTraits.of(2, false, 0));
+        queue.recovery().restore(1, 8, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 3));
+        queue.recovery().restore(1, 16, 100, PRIORITY, 0, 0, EntryTraits.of(2, false, 0));
 
         queue.show(1, PRIORITY, (chunk, index) -> {
             assertEquals(3, chunk.deliveryCount(index));
@@ -90,14 +90,14 @@ class RestoredQueueTest {
         for (int i = 0; i < 20_000; i++) {
             long number = i < 5_000 ? numbers.get(i) : 1 + random.nextInt(5_000);
             if (i >= 5_000 && random.nextBoolean()) {
-                queue.removeNumber(number);
+                queue.recovery().removeNumber(number);
                 model.remove(number);
             } else {
                 restore(number, i * 8L);
                 model.put(number, i * 8L);
             }
         }
-        queue.finishRecovery(0);
+        queue.recovery().finishRecovery(0);
 
         assertEquals(model, positions(), "seed=" + seed);
         assertEquals(model.size(), queue.messageCount(), "seed=" + seed);
@@ -109,7 +109,7 @@ class RestoredQueueTest {
         for (long number = 1; number <= 2_000; number++) {
             restore(number, number * 8);
         }
-        queue.finishRecovery(0);
+        queue.recovery().finishRecovery(0);
         List<Long> seen = new ArrayList<>();
 
         long last = 0;
@@ -121,7 +121,7 @@ class RestoredQueueTest {
                 seen.add(last);
             }
             for (long number = 1; number <= 600; number++) {
-                queue.removeNumber(number);
+                queue.recovery().removeNumber(number);
             }
         }
 

@@ -301,7 +301,7 @@ class SelectiveQueueTest {
         Reader late = new Reader(number -> number > 1_990, 100);
         turn(ALL_DURABLE);
         for (long number = 1; number <= 1_900; number++) {
-            queue.removeNumber(number);
+            queue.recovery().removeNumber(number);
         }
 
         dispatch();
@@ -328,7 +328,7 @@ class SelectiveQueueTest {
                 assertEquals(walk.number(), walk.chunk().number(walk.index()));
             }
             add(++lastNumber, lastNumber, 9);
-            queue.removeNumber(300);
+            queue.recovery().removeNumber(300);
             walk = walk.isAtEnd() ? walk : new QueueWalk(queue, 1_305, walk.priority(), walk.number());
         }
 
@@ -393,7 +393,7 @@ class SelectiveQueueTest {
                     readers[who].acknowledge(delivery, delivery);
                 }
             } else if (!ready.isEmpty()) {
-                queue.removeNumber(ready.pollFirstEntry().getKey());
+                queue.recovery().removeNumber(ready.pollFirstEntry().getKey());
             }
         }
         assertTrue(readers[0].evaluations <= lastNumber + returns, "seed=" + seed);

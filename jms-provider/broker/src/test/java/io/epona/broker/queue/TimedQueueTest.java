@@ -49,7 +49,7 @@ class TimedQueueTest {
 
     private void advanceTo(long nowMs) {
         for (EntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            MessageQueue.of(chunk).onDeadline(chunk, nowMs, this::expire);
+            Rescheduling.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire);
         }
     }
 
@@ -192,7 +192,7 @@ class TimedQueueTest {
     void shouldKeepWhatExpiredAndCannotGo() {
         add(1, PRIORITY, 100, 0);
         EntryChunk chunk = deadlines.pollDue(100);
-        queue.onDeadline(chunk, 100, (entry, index) -> Rescheduling.keepExpired(queue, entry, index, 300));
+        Rescheduling.onDeadline(queue, chunk, 100, (entry, index) -> Rescheduling.keepExpired(queue, entry, index, 300));
 
         assertEquals(300, deadlines.nextMs());
         assertEquals(List.of(), deliver(10, 200));
@@ -203,26 +203,26 @@ class TimedQueueTest {
     @Test
     void shouldNotCountWhatLeftBeforeTheRestart() {
         for (int number = 1; number <= 3; number++) {
-            queue.restore(number, 8L * number, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
+            queue.recovery().restore(number, 8L * number, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
         }
-        queue.removeNumber(1);
-        queue.removeNumber(2);
+        queue.recovery().removeNumber(1);
+        queue.recovery().removeNumber(2);
 
-        queue.finishRecovery(50);
+        queue.recovery().finishRecovery(50);
 
         assertEquals(1, queue.delayedCount());
     }
 
     @Test
     void shouldRestoreTimesAndCounts() {
-        queue.restore(5, 40, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
-        queue.restore(3, 24, 100, PRIORITY, 90, 0, EntryTraits.of(1, false, 0));
-        queue.restore(4, 32, 100, PRIORITY, 0, 60, EntryTraits.of(1, false, 0));
-        queue.restoreReturn(3, 2, 80);
-        queue.restoreReturn(4, 7, 0);
-        queue.restoreReturn(99, 1, 1);
-        queue.restore(2, 16, 100, PRIORITY, 0, 50, EntryTraits.of(1, false, 0));
-        queue.finishRecovery(50);
+        queue.recovery().restore(5, 40, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
+        queue.recovery().restore(3, 24, 100, PRIORITY, 90, 0, EntryTraits.of(1, false, 0));
+        queue.recovery().restore(4, 32, 100, PRIORITY, 0, 60, EntryTraits.of(1, false, 0));
+        queue.recovery().restoreReturn(3, 2, 80);
+        queue.recovery().restoreReturn(4, 7, 0);
+        queue.recovery().restoreReturn(99, 1, 1);
+        queue.recovery().restore(2, 16, 100, PRIORITY, 0, 50, EntryTraits.of(1, false, 0));
+        queue.recovery().finishRecovery(50);
 
         assertEquals(2, queue.delayedCount());
         assertEquals(70, deadlines.nextMs());

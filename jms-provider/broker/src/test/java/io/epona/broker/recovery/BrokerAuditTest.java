@@ -9,6 +9,7 @@ import io.epona.broker.destination.Policies;
 import io.epona.broker.queue.Deadlines;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -123,14 +124,14 @@ class BrokerAuditTest {
 
     @Test
     void shouldFindAMessageInFlightThatNobodyHolds() {
-        queue.lockNumber(1, (locked, index) -> {});
+        HeldMessageLocks.lockNumber(queue, 1, (locked, index) -> {});
         assertFinds("count of held messages differs: queue=orders");
         assertEquals(List.of(), audit(audit -> audit.addInFlight(chunk, 0)));
     }
 
     @Test
     void shouldFindAMessageWithTwoHolders() {
-        queue.lockNumber(1, (locked, index) -> {});
+        HeldMessageLocks.lockNumber(queue, 1, (locked, index) -> {});
         assertFinds("message has two holders", audit -> {
             audit.addInFlight(chunk, 0);
             audit.addInFlight(chunk, 0);
@@ -141,7 +142,7 @@ class BrokerAuditTest {
     void shouldFindAWrongCounter() {
         // Counts a delayed message that is not delayed once recovery has replaced it.
         queue.delay(chunk, 0, 1_000);
-        queue.restoreReturn(1, 1, 0);
+        queue.recovery().restoreReturn(1, 1, 0);
         assertFinds("delayed count differs: queue=orders live=1 recomputed=0");
     }
 
@@ -171,9 +172,9 @@ class BrokerAuditTest {
     @Test
     void shouldRejectAStaleEntryHandle() {
         int handle = chunk.handle(0);
-        queue.removeNumber(1);
+        queue.recovery().removeNumber(1);
         assertThrows(IllegalStateException.class, () -> chunk.resolve(handle));
-        queue.removeNumber(2);
+        queue.recovery().removeNumber(2);
         queue.add(3, position, LENGTH, 0, 0, 0, TRAITS);
 
         assertEquals(3, chunk.number(chunk.resolve(chunk.handle(0))), "the index is reused");

@@ -118,7 +118,7 @@ class CheckpointContentTest {
             long dueMs = random.nextInt(5) == 0 ? random.nextLong() >>> 1 : 0;
             queue.add(number, position, random.nextInt(1 << 24), PRIORITY, expirationMs, dueMs, traits);
             if (random.nextInt(4) == 0) {
-                queue.removeNumber(number);
+                queue.recovery().removeNumber(number);
             }
         }
 
