@@ -4,22 +4,21 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Former consumers of a queue that may have messages of it, as the journal says. Until each of them has resumed or is given
- * up, the queue hands out nothing.
+ * Former consumers that, according to the journal, may still hold unacknowledged messages of a queue. The queue
+ * delivers nothing until each of them has resumed or been abandoned.
  */
 public final class AwaitedHolders {
     private final Runnable onNone;
-    /** Most queues never have any: they share the empty set. */
+    /** Most queues never have any holders and share the empty set. */
     private Set<Object> holders = Set.of();
 
     private boolean isSuspended;
 
-    /** @param onNone runs when the last one is awaited no more */
+    /** @param onNone runs when the last holder is removed */
     AwaitedHolders(Runnable onNone) {
         this.onNone = onNone;
     }
 
-    /** Awaits a holder. */
     public void add(Object holder) {
         if (holders.isEmpty()) {
             holders = new HashSet<>();
@@ -27,12 +26,12 @@ public final class AwaitedHolders {
         holders.add(holder);
     }
 
-    /** Whether none is awaited, and the queue is not suspended. */
+    /** Whether no holder is awaited and the queue is not suspended. */
     public boolean isEmpty() {
         return holders.isEmpty() && !isSuspended;
     }
 
-    /** Has the queue stand still as if a holder were awaited, while a seek inserts messages; or go on. */
+    /** Suspends or resumes delivery, as if a holder were awaited. Used while a seek inserts messages. */
     public void setSuspended(boolean isNowSuspended) {
         isSuspended = isNowSuspended;
         if (isEmpty()) {
@@ -40,12 +39,11 @@ public final class AwaitedHolders {
         }
     }
 
-    /** Whether a holder is awaited. */
     public boolean contains(Object holder) {
         return holders.contains(holder);
     }
 
-    /** Ends the waiting for a holder; whether it was awaited. */
+    /** Stops waiting for a holder, and returns whether it was awaited. */
     public boolean remove(Object holder) {
         boolean wasAwaited = holders.contains(holder) && holders.remove(holder);
         if (wasAwaited && holders.isEmpty()) {
@@ -54,7 +52,7 @@ public final class AwaitedHolders {
         return wasAwaited;
     }
 
-    /** A copy. */
+    /** Returns a copy of the holders. */
     public Set<Object> all() {
         return Set.copyOf(holders);
     }

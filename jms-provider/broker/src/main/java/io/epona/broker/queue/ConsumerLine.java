@@ -5,46 +5,46 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The consumers of a queue that can take a message, in the order of their turns, and how they get them. */
+/**
+ * The consumers of one queue that can accept a message, in round-robin order, and the dispatch of messages to them.
+ * Applies consumer priorities, exclusive consumers, selectors and message groups.
+ */
 final class ConsumerLine {
-    /** How long a damaged message waits; the quarantine takes it long before, unless the disk is full. */
+    /** Delay for a corrupt message. It is quarantined long before this elapses, unless the disk is full. */
     private static final long DAMAGED_DELAY_MS = 1_000;
 
     private final Lane[] lanes;
     private final Runnable onWork;
-    /** Who stands in line; null if nobody does, or there is {@link #line}. */
+    /** The single waiting consumer; null if there is none, or once {@link #line} exists. */
     private QueueConsumer only;
-    /** Null until there are two: there may be very many queues, and most of them have one consumer. */
+    /** Null until two consumers wait: there may be very many queues, and most have one consumer. */
     private ArrayDeque<QueueConsumer> line;
 
     private final List<QueueConsumer> selectiveConsumers = new ArrayList<>(0);
 
-    /** Who was the first of this turn to look at nothing, since others had used up the budget: the next turn begins with it. */
+    /** The first consumer skipped in this turn because the scan budget was spent. The next turn starts with it. */
     private QueueConsumer firstSkipped;
     /** Null if no message of the queue has ever had a group. */
     private Groups groups;
-    /** Whether consumers have had priorities other than 0. */
+    /** Whether any consumer has had a priority other than 0. */
     private boolean hasPriorities;
 
     private final List<QueueConsumer> attached = new ArrayList<>(0);
     private boolean isExclusive;
-    /** Who alone gets messages if that is exclusive; null while nobody does. */
+    /** The active consumer of an exclusive queue, or null if there is none. */
     private QueueConsumer chosen;
 
     private int lockedCount;
 
     /**
-     * An empty line.
-     *
-     * @param lanes those of the queue, which adds to them
-     * @param onWork runs when somebody may have lined up by itself
+     * @param lanes the queue's own array, to which the queue adds lanes
+     * @param onWork runs when a consumer may have become eligible for dispatch
      */
     ConsumerLine(Lane[] lanes, Runnable onWork) {
         this.lanes = lanes;
         this.onWork = onWork;
     }
 
-    /** From now on messages may belong to groups. */
     void setGroups(Groups newGroups) {
         groups = newGroups;
     }
@@ -53,7 +53,6 @@ final class ConsumerLine {
         return groups;
     }
 
-    /** From now on consumers have priorities. */
     void beginPriorities() {
         hasPriorities = true;
     }
@@ -62,7 +61,6 @@ final class ConsumerLine {
         return first() == null;
     }
 
-    /** Whether several stand in line. */
     private boolean isLong() {
         return line != null && line.size() > 1;
     }
@@ -100,7 +98,7 @@ final class ConsumerLine {
         choose();
     }
 
-    /** It must not linger in the line until the next turn: a queue that falls idle would keep all that it refers to. */
+    /** Removes the consumer at once, not in the next turn: an idle queue would otherwise keep it reachable. */
     void detach(QueueConsumer consumer) {
         consumer.setAttached(false);
         attached.remove(consumer);
@@ -120,7 +118,7 @@ final class ConsumerLine {
         choose();
     }
 
-    /** Lines a consumer up if it can take a message; false if not, or if it is in line already. */
+    /** Enqueues a consumer. Returns false if it cannot accept a message or is already enqueued. */
     boolean add(QueueConsumer consumer) {
         if (consumer.isInLine() || !mayTake(consumer)) {
             return false;
@@ -138,7 +136,6 @@ final class ConsumerLine {
         return isExclusive && consumer != chosen;
     }
 
-    /** Says whether one consumer alone gets messages. */
     void setExclusive(boolean isNowExclusive) {
         if (isNowExclusive != isExclusive) {
             isExclusive = isNowExclusive;
@@ -149,7 +146,7 @@ final class ConsumerLine {
         }
     }
 
-    /** The one with the highest priority follows the one who has left, of several the one that came first. */
+    /** Chooses the next exclusive consumer: the highest priority, and among equals the first attached. */
     private void choose() {
         if (!isExclusive || chosen != null || lockedCount > 0) {
             return;
@@ -162,7 +159,7 @@ final class ConsumerLine {
         }
     }
 
-    /** Whose turn is next; null if nobody stands in line. */
+    /** The consumer whose turn is next, or null if none is waiting. */
     QueueConsumer first() {
         return line == null ? only : line.peekFirst();
     }
@@ -171,21 +168,20 @@ final class ConsumerLine {
         return lockedCount;
     }
 
-    /** A message is in flight. */
     void onLocked() {
         lockedCount++;
     }
 
-    /** A consumer that comes back has a message. */
+    /** Called when a resuming consumer reclaims a message. */
     void onHeld(QueueConsumer consumer, EntryChunk chunk, int index) {
-        // Whoever had the queue before a restart has it again, though others may have come back earlier.
+        // The exclusive consumer from before a restart regains the queue, even if others resumed earlier.
         chosen = isExclusive ? consumer : null;
         if (groups != null) {
             groups.onHeld(consumer, chunk, index);
         }
     }
 
-    /** A message is in flight no more. */
+    /** Called when a message is no longer in flight. */
     void onReleased() {
         lockedCount--;
         if (isExclusive) {
@@ -193,7 +189,7 @@ final class ConsumerLine {
         }
     }
 
-    /** Puts a consumer behind all others, or behind those whose priority is not lower. */
+    /** Enqueues a consumer after all consumers of equal or higher priority. */
     private void enqueue(QueueConsumer consumer) {
         ArrayDeque<QueueConsumer> lower = null;
         while (hasPriorities && !isEmpty() && last().priority() < consumer.priority()) {
@@ -210,7 +206,7 @@ final class ConsumerLine {
         return line == null ? only : line.peekLast();
     }
 
-    /** A message is ready again. */
+    /** Called when a message becomes ready again. */
     void onReturned(EntryChunk chunk, int index) {
         for (QueueConsumer consumer : selectiveConsumers) {
             consumer.cursor().onReturned(chunk, index);
@@ -221,7 +217,7 @@ final class ConsumerLine {
         return !selectiveConsumers.isEmpty();
     }
 
-    /** A group is free: consumers that want some messages only look again at what they passed over; whether there is any. */
+    /** Has selective consumers revisit the messages they skipped in a group. Returns whether there are any. */
     boolean offerPassed(long key) {
         boolean isOffered = false;
         for (QueueConsumer consumer : selectiveConsumers) {
@@ -230,7 +226,7 @@ final class ConsumerLine {
         return isOffered;
     }
 
-    /** Hands out messages until nobody may have more or the turn is over; why it ended. */
+    /** Delivers messages until no consumer can accept more or the turn's limit is reached. */
     DispatchResult handOut(Turn turn) {
         firstSkipped = null;
         if (groups != null) {
@@ -247,7 +243,7 @@ final class ConsumerLine {
         return groups != null && groups.hasNews() ? DispatchResult.LIMIT : result;
     }
 
-    /** Consumers that found nothing that they want have let others pass. */
+    /** Restores priority order after consumers that found no matching message were rotated to the back. */
     private void sortByPriority() {
         if (hasPriorities) {
             List<QueueConsumer> inOrder = new ArrayList<>();
@@ -282,14 +278,13 @@ final class ConsumerLine {
         return DispatchResult.LIMIT;
     }
 
-    /** The first in line goes behind the others. */
     private void stepBack() {
         if (isLong()) {
             addLast(pollFirst());
         }
     }
 
-    /** Gives a consumer the next message that it may have; whether there was one. */
+    /** Delivers the consumer's next eligible message, and returns whether there was one. */
     private boolean handOut(Turn turn, QueueConsumer consumer) {
         if (consumer.isSelective() && turn.budget().isSpent()) {
             turn.noteUnfinished();
@@ -312,7 +307,7 @@ final class ConsumerLine {
         return false;
     }
 
-    /** As above, where it may depend on the message who gets it: somebody else, or nobody now. */
+    /** Dispatch with message groups: the next message may have to go to another consumer, or be skipped. */
     private boolean handOutInGroups(Turn turn, QueueConsumer consumer) {
         while (!turn.isOver()) {
             boolean hasOwn = groups.findOwn(turn, consumer);
@@ -362,7 +357,7 @@ final class ConsumerLine {
         return true;
     }
 
-    /** The first in line who can take a message; those who cannot leave the line. */
+    /** Returns the first consumer that can accept a message, and dequeues those before it that cannot. */
     private QueueConsumer nextInLine() {
         while (!isEmpty()) {
             QueueConsumer consumer = first();

@@ -3,12 +3,11 @@ package io.epona.broker.queue;
 import java.util.Arrays;
 
 /**
- * Runs of messages by the time at which one of theirs is due or expires: a heap, the earliest on top, of all queues of
- * a broker. A run is in it once, however many of its messages wait, so what waits costs no object and no timer of its
- * own. Confined to the broker's event loop.
+ * A min-heap of the chunks of all queues, ordered by the earliest delivery time or expiration in each chunk. A chunk is
+ * in the heap at most once, so a delayed or expiring message needs no object or timer of its own. Event loop only.
  */
 public final class Deadlines {
-    /** The time of what never comes. */
+    /** Means that there is no deadline. */
     public static final long NEVER = Long.MAX_VALUE;
 
     static final int NOWHERE = -1;
@@ -16,12 +15,12 @@ public final class Deadlines {
     private EntryChunk[] heap = new EntryChunk[16];
     private int size;
 
-    /** The earliest time, {@link #NEVER} if nothing waits. */
+    /** The earliest deadline, or {@link #NEVER} if the heap is empty. */
     public long nextMs() {
         return size == 0 ? NEVER : heap[0].deadlineMs();
     }
 
-    /** Takes out the earliest run if its time has come; null if not. It belongs to {@link MessageQueue#of}. */
+    /** Removes and returns the earliest chunk if it is due, otherwise null. {@link MessageQueue#of} gives its queue. */
     public EntryChunk pollDue(long nowMs) {
         if (size == 0 || heap[0].deadlineMs() > nowMs) {
             return null;
@@ -31,7 +30,7 @@ public final class Deadlines {
         return chunk;
     }
 
-    /** Puts a run in at this time, or at the earlier one that it already has. */
+    /** Schedules a chunk for this deadline, unless it already has an earlier one. */
     void require(EntryChunk chunk, long deadlineMs) {
         if (deadlineMs >= chunk.deadlineMs()) {
             return;
@@ -46,7 +45,7 @@ public final class Deadlines {
         rise(chunk.heapIndex());
     }
 
-    /** Takes a run out, if it is there. */
+    /** Removes a chunk if it is in the heap. */
     void remove(EntryChunk chunk) {
         int hole = chunk.heapIndex();
         if (hole == NOWHERE) {

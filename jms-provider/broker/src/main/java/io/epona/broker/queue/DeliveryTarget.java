@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
-/** The way to a consumer's client. */
+/** Sends a consumer's deliveries to its client. */
 public interface DeliveryTarget {
-    /** Whether the client takes data now. Once it does again, the consumer must be lined up anew. */
+    /** Whether the transport accepts data now. When it becomes writable again, the consumer must be re-enqueued. */
     boolean isWritable();
 
     /** See {@link Prefetch}. */
@@ -10,11 +10,11 @@ public interface DeliveryTarget {
         return 0;
     }
 
-    /** Whose transactions its messages are part of. */
+    /** Identifies the session whose transactions the delivered messages take part in. */
     default Object session() {
         return this;
     }
 
-    /** Sends a message. */
+    /** Sends a message to the client. */
     void deliver(long deliveryId, EntryChunk chunk, int index);
 }

@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
-/** Why a turn of dispatching ended. */
+/** The reason why a dispatch turn ended. */
 public enum DispatchResult {
-    /** There is nothing to hand out, or nobody to take it. */
+    /** There is no message to deliver, or no consumer can accept one. */
     DONE,
     /** The next message is not durable yet. */
     NOT_DURABLE,

@@ -3,9 +3,9 @@ package io.epona.broker.queue;
 import java.util.Arrays;
 
 /**
- * A run of consecutive entries of a lane in primitive arrays: 24 bytes an entry, side by side so that the processor fetches
- * them together, and 8 more each in a run with expiries, with delays or with groups. An entry is named by its chunk and its index in it
- * for as long as it is not gone; only recovery, when nobody holds such names yet, inserts.
+ * Consecutive entries of a lane, stored in primitive arrays. An entry takes 24 contiguous bytes for cache locality,
+ * plus 8 bytes each if the chunk has expirations, delays or groups. A chunk and an index identify an entry until it is
+ * removed. Entries are inserted in the middle only during recovery or a seek, when no such references exist.
  */
 public final class EntryChunk {
     static final int CAPACITY = 512;
@@ -18,11 +18,13 @@ public final class EntryChunk {
     private static final long TRAITS_MASK = 0xFFFFFFFFL;
 
     private final Lane lane;
-    /** Of each entry its number, its position, and its length in front of {@link EntryTraits} with the state. */
+    /**
+     * Three longs per entry: number, position, and length (high half) with {@link EntryTraits} and state (low half).
+     */
     private long[] fields = new long[INITIAL_CAPACITY * FIELDS];
 
     private long[] expirationsMs;
-    /** When those that are delayed are due; of the others it says nothing. */
+    /** Due times; meaningful for delayed entries only. */
     private long[] duesMs;
     /** See {@link EntryGroup}; null if no message in it has ever had a group. */
     private long[] groups;
@@ -33,9 +35,9 @@ public final class EntryChunk {
     private int liveCount;
     /** Advances by {@link #CAPACITY} whenever the indexes are reused; never negative. */
     private int generation;
-    /** What the entries that are not gone keep of the log, all together. */
+    /** Journal bytes retained by the live entries. */
     private long keptLength;
-    /** Between these lie the positions that its entries have had. */
+    /** Bounds of all positions that the entries have had. */
     private long lowestPosition = Long.MAX_VALUE;
 
     private long highestPosition = Long.MIN_VALUE;
@@ -48,27 +50,27 @@ public final class EntryChunk {
         return size == CAPACITY;
     }
 
-    /** How many entries there are, those that are gone included. */
+    /** The number of entries, including removed ones. */
     public int size() {
         return size;
     }
 
-    /** How many entries are not gone. */
+    /** The number of entries that have not been removed. */
     public int liveCount() {
         return liveCount;
     }
 
-    /** How much of the log its entries keep: the sum of {@link #share}. */
+    /** Journal bytes retained by the live entries: the sum of {@link #share}. */
     public long keptLength() {
         return keptLength;
     }
 
-    /** No entry has a lower position, though none need have this one. */
+    /** A lower bound of the entries' positions. */
     public long lowestPosition() {
         return lowestPosition;
     }
 
-    /** No entry has a higher position. */
+    /** An upper bound of the entries' positions. */
     public long highestPosition() {
         return highestPosition;
     }
@@ -77,7 +79,7 @@ public final class EntryChunk {
         return lane;
     }
 
-    /** The time at which it waits in {@link Deadlines}: none of its entries needs attention before it. */
+    /** This chunk's key in {@link Deadlines}: no entry is due or expires earlier. */
     long deadlineMs() {
         return deadlineMs;
     }
@@ -86,7 +88,7 @@ public final class EntryChunk {
         deadlineMs = newDeadlineMs;
     }
 
-    /** Where it is in {@link Deadlines}, for these to know. */
+    /** This chunk's index in {@link Deadlines}, which maintains it. */
     int heapIndex() {
         return heapIndex;
     }
@@ -104,22 +106,22 @@ public final class EntryChunk {
     }
 
     void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
-        assert size == 0 || lastNumber() < number : "numbers must grow";
+        assert size == 0 || lastNumber() < number : "message numbers must increase";
         insert(size, number, position, length, expirationMs, newTraits);
         if (dueMs != 0) {
             delay(size - 1, dueMs);
         }
     }
 
-    /** Names an entry for a holder that keeps it beyond the present call; never negative. */
+    /** Returns a non-negative reference to an entry, for callers that keep it beyond the current call. */
     public int handle(int index) {
         return generation | index;
     }
 
     /**
-     * The index of the entry that a {@link #handle} names.
+     * Returns the index of the entry that a {@link #handle} refers to.
      *
-     * @throws IllegalStateException if the entry was removed, whether or not another one has its index by now
+     * @throws IllegalStateException if the entry was removed, even if its index has been reused
      */
     public int resolve(int handle) {
         if ((handle & ~INDEX_MASK) != generation || isGone(handle & INDEX_MASK)) {
@@ -129,21 +131,21 @@ public final class EntryChunk {
         return handle & INDEX_MASK;
     }
 
-    /** Its queue was deleted: all entries are gone. */
+    /** Marks all entries as removed because the queue was deleted. */
     void retire() {
         forEachLive((chunk, index) -> changeState(index, EntryState.GONE));
     }
 
-    /** Forgets its entries, all of which are gone. */
+    /** Resets the chunk for reuse. All entries must have been removed. */
     void clear() {
-        assert liveCount == 0 && keptLength == 0 : "entries are there";
+        assert liveCount == 0 && keptLength == 0 : "chunk has live entries";
         generation = generation + CAPACITY & Integer.MAX_VALUE;
         size = 0;
         lowestPosition = Long.MAX_VALUE;
         highestPosition = Long.MIN_VALUE;
     }
 
-    /** Puts an entry that is not delayed in front of the one at an index; the chunk must not be full. */
+    /** Inserts a ready entry before the one at an index. The chunk must not be full. */
     void insert(int index, long number, long position, int length, long expirationMs, int newTraits) {
         if (size == capacity()) {
             grow();
@@ -177,7 +179,7 @@ public final class EntryChunk {
         keptLength += share(index);
     }
 
-    /** Heap that its arrays take. */
+    /** Heap size of the arrays. */
     int arrayBytes() {
         int optional = (expirationsMs == null ? 0 : 1) + (duesMs == null ? 0 : 1) + (groups == null ? 0 : 1);
         return (fields.length + optional * capacity()) * Long.BYTES;
@@ -187,7 +189,7 @@ public final class EntryChunk {
         return fields.length / FIELDS;
     }
 
-    /** Says of an entry that it is ready, and all but its number and times. */
+    /** Sets an entry's position, length and traits, and marks it ready. */
     private void describe(int index, long position, int length, int newTraits) {
         setPosition(index, position);
         fields[index * FIELDS + REST] = (long) length << Integer.SIZE;
@@ -224,15 +226,15 @@ public final class EntryChunk {
     }
 
     /**
-     * Recovery: says anew what is known of a message.
+     * Overwrites an entry during recovery.
      *
-     * @return whether it was gone
+     * @return whether the entry had been removed
      */
     boolean replace(int index, long position, int length, long expirationMs, long dueMs, int newTraits) {
         boolean wasGone = isGone(index);
         keptLength -= wasGone ? 0 : share(index);
         if (wasGone && expirationsMs != null) {
-            // A seek has brought the message back, and it begins anew.
+            // A seek has restored the message, so it starts afresh.
             expirationsMs[index] = expirationMs;
         }
         int deliveryCount = Math.max(wasGone ? 0 : deliveryCount(index), EntryTraits.deliveryCount(newTraits));
@@ -248,7 +250,7 @@ public final class EntryChunk {
         return wasGone;
     }
 
-    /** Moves the entries from an index on to a chunk of their own. */
+    /** Moves the entries from this index on to a new chunk. */
     EntryChunk splitAt(int index) {
         EntryChunk upper = new EntryChunk(lane);
         for (int i = index; i < size; i++) {
@@ -273,7 +275,7 @@ public final class EntryChunk {
         return upper;
     }
 
-    /** Index of the entry with this number, or a negative value from which the place for it follows as in a binary search. */
+    /** The index of the entry with this number, or {@code -(insertion point) - 1} if there is none. */
     int indexOf(long number) {
         int low = 0;
         int high = size - 1;
@@ -291,7 +293,7 @@ public final class EntryChunk {
         return -low - 1;
     }
 
-    /** Index of the first entry with a number greater than this, the size if there is none. */
+    /** The index of the first entry with a greater number, or the size if there is none. */
     int indexBehind(long number) {
         int at = indexOf(number);
         return at >= 0 ? at + 1 : -at - 1;
@@ -309,12 +311,12 @@ public final class EntryChunk {
         return EntryTraits.state(traitsWithState(index));
     }
 
-    /** Whether the message is no longer there. */
+    /** Whether the entry has been removed. */
     public boolean isGone(int index) {
         return state(index) == EntryState.GONE;
     }
 
-    /** Whether the message is handed out, so that only its consumer may settle it. */
+    /** Whether the message is delivered and unacknowledged, so that only its consumer may settle it. */
     public boolean isInFlight(int index) {
         return state(index) == EntryState.LOCKED;
     }
@@ -331,7 +333,6 @@ public final class EntryChunk {
         }
     }
 
-    /** Lets an entry wait. */
     void delay(int index, long dueMs) {
         changeState(index, EntryState.DELAYED);
         if (duesMs == null) {
@@ -340,12 +341,12 @@ public final class EntryChunk {
         duesMs[index] = dueMs;
     }
 
-    /** Moves the expiration of an entry that has one. */
+    /** Changes the expiration of an entry that has one. */
     void expireLater(int index, long expirationMs) {
         expirationsMs[index] = expirationMs;
     }
 
-    /** Recovery: the message came back, having been delivered so often, and is to wait if a time is given. */
+    /** Restores a requeued message's delivery count and, unless 0, its redelivery time. */
     void restoreReturn(int index, int count, long dueMs) {
         int former = traitsWithState(index);
         int returned = EntryTraits.of(EntryTraits.shares(former), EntryTraits.isSpilled(former), count);
@@ -355,7 +356,7 @@ public final class EntryChunk {
         }
     }
 
-    /** When something has to be done about an entry, {@link Deadlines#NEVER} if it need not. */
+    /** When the entry becomes due or expires, or {@link Deadlines#NEVER}. */
     long deadlineMs(int index) {
         EntryState state = state(index);
         if (state == EntryState.GONE || state == EntryState.LOCKED) {
@@ -366,7 +367,7 @@ public final class EntryChunk {
         return state == EntryState.DELAYED ? Math.min(endMs, duesMs[index]) : endMs;
     }
 
-    /** Recovery: entries that were delayed until now or before are ready; how many still are delayed. */
+    /** After recovery, makes the due entries ready. Returns how many remain delayed. */
     int releaseDue(long nowMs) {
         int count = 0;
         for (int i = 0; i < size && duesMs != null; i++) {
@@ -379,17 +380,17 @@ public final class EntryChunk {
         return count;
     }
 
-    /** Whether an entry can have a deadline at all. */
+    /** Whether any entry can have a deadline. */
     boolean hasTimes() {
         return expirationsMs != null || duesMs != null;
     }
 
-    /** The message comes back and was delivered. */
+    /** Increments the delivery count of a message that is being requeued. */
     public void countDelivery(int index) {
         setTraits(index, EntryTraits.countDelivery(traitsWithState(index)));
     }
 
-    /** The message is elsewhere from now on, and perhaps shared by fewer. */
+    /** Updates an entry whose message was moved, and may now be shared by fewer queues. */
     public void relocate(int index, long position, int shares) {
         boolean isLive = !isGone(index);
         keptLength -= isLive ? share(index) : 0;
@@ -399,7 +400,7 @@ public final class EntryChunk {
         keptLength += isLive ? share(index) : 0;
     }
 
-    /** How often the message has been delivered and come back. */
+    /** How often the message has been delivered and requeued. */
     public int deliveryCount(int index) {
         return EntryTraits.deliveryCount(traitsWithState(index));
     }
@@ -409,17 +410,17 @@ public final class EntryChunk {
         return EntryTraits.withoutState(traitsWithState(index));
     }
 
-    /** How much of the log this entry keeps: see {@link EntryTraits#share}. */
+    /** Journal bytes retained by this entry: see {@link EntryTraits#share}. */
     public int share(int index) {
         return EntryTraits.share(length(index), traitsWithState(index));
     }
 
-    /** The broker's number of the message. */
+    /** The message number, assigned by the broker. */
     public long number(int index) {
         return fields[index * FIELDS];
     }
 
-    /** Where the message is: a position in the journal or, if negative, the complement of a handle in memory. */
+    /** The message's journal position or, if negative, the complement of its memory handle. */
     public long position(int index) {
         return fields[index * FIELDS + POSITION];
     }
@@ -429,7 +430,7 @@ public final class EntryChunk {
         return (int) (fields[index * FIELDS + REST] >>> Integer.SIZE);
     }
 
-    /** When the message expires, 0 for never. */
+    /** The expiration time, or 0 for never. */
     public long expirationMs(int index) {
         return expirationsMs == null ? 0 : expirationsMs[index];
     }
@@ -440,7 +441,7 @@ public final class EntryChunk {
         return expirationMs != 0 && expirationMs <= nowMs;
     }
 
-    /** To which group the message belongs: see {@link EntryGroup}. */
+    /** The message's group: see {@link EntryGroup}. */
     public long group(int index) {
         return groups == null ? EntryGroup.NONE : groups[index];
     }
@@ -454,22 +455,22 @@ public final class EntryChunk {
         }
     }
 
-    /** A branch of a distributed transaction has consumed the message, which is in flight: its group waits for the end of that. */
+    /** Blocks the group of an in-flight message until the XA branch that consumed the message completes. */
     public void holdGroup(int index) {
         lane.hold(this, index);
     }
 
-    /** Undoes {@link #holdGroup} if the group is at a consumer of this session, which works on the branch again. */
+    /** Undoes {@link #holdGroup} if the group's owner belongs to this session, which has resumed the XA branch. */
     public void resumeGroup(int index, Object session) {
         lane.resume(this, index, session);
     }
 
-    /** Whether the message came back and waits for its next delivery, before which it does not expire. */
+    /** Whether the message is waiting for redelivery and does not expire before then. */
     boolean isRetried(int index) {
         return state(index) == EntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, duesMs[index]);
     }
 
-    /** Until when the message is not to be delivered, 0 if it does not wait. */
+    /** The earliest delivery time, or 0 if the message is not delayed. */
     public long dueMs(int index) {
         return state(index) == EntryState.DELAYED ? duesMs[index] : 0;
     }

@@ -1,17 +1,17 @@
 package io.epona.broker.queue;
 
-/** Tells which messages of a queue a consumer wants. The answer for a message is always the same. */
+/** Decides which messages of a queue a consumer accepts. The result for a message never changes. */
 @FunctionalInterface
 public interface EntryFilter {
-    /** Whether the consumer wants this message. */
+    /** Whether the consumer accepts this message. */
     boolean matches(EntryChunk chunk, int index);
 
-    /** False if it is certain, without a look into the message, that the consumer does not want it. */
+    /** Returns false if the message can be ruled out without reading it. */
     default boolean mayMatch(EntryChunk chunk, int index, ScanBudget budget) {
         return true;
     }
 
-    /** What it costs to tell, beside what looking into any message costs; in the units of {@link ScanBudget}. */
+    /** The cost of evaluating the filter, on top of reading the message, in {@link ScanBudget} units. */
     default int cost() {
         return 0;
     }

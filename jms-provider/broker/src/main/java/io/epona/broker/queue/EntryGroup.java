@@ -1,12 +1,11 @@
 package io.epona.broker.queue;
 
 /**
- * What an entry of a queue says of its message's group, in a long: a number that stands for the group, and in the lowest
- * bits what else there is to say. Groups whose ids come to the same number are one group for the broker; among millions
- * that hardly ever happens, and two groups then share a consumer.
+ * Packs a queue entry's message group into a long: a key hashed from the group id, and flags in the lowest bits. Groups
+ * whose ids collide are treated as one and share a consumer, which is very rare even among millions of groups.
  */
 public final class EntryGroup {
-    /** Of a message without a group. */
+    /** The value for a message without a group. */
     public static final long NONE = 0;
 
     private static final long CLOSING = 1;
@@ -17,22 +16,22 @@ public final class EntryGroup {
     private EntryGroup() {}
 
     /**
-     * The group of a message.
+     * Packs a message's group.
      *
-     * @param hash of the group's id
-     * @param isClosing whether the next message begins the group anew
+     * @param hash the hash of the group id
+     * @param isClosing whether this message closes the group, so that the next one starts it again
      */
     public static long of(long hash, boolean isClosing) {
         long key = hash & KEY_MASK;
         return (key == NONE ? KEY_MASK : key) | (isClosing ? CLOSING : 0);
     }
 
-    /** Without what has become of the message in its queue. */
+    /** Clears the flags that the queue has set since the message was sent. */
     public static long asSent(long group) {
         return group & (KEY_MASK | CLOSING);
     }
 
-    /** Whether a message is the first of its group that its consumer gets. */
+    /** Whether the message is the first of its group to be delivered to its consumer. */
     public static boolean isFirst(long group) {
         return (group & FIRST) != 0;
     }
@@ -41,7 +40,7 @@ public final class EntryGroup {
         return isFirst ? group | FIRST : group & ~FIRST;
     }
 
-    /** Stands for the group alone. */
+    /** The group's key, without flags. */
     static long key(long group) {
         return group & KEY_MASK;
     }
@@ -50,7 +49,7 @@ public final class EntryGroup {
         return (group & CLOSING) != 0;
     }
 
-    /** Whether a branch of a distributed transaction has consumed the message. */
+    /** Whether an XA branch has consumed the message. */
     static boolean isHeld(long group) {
         return (group & HELD) != 0;
     }

@@ -1,14 +1,14 @@
 package io.epona.broker.queue;
 
-/** Where one message stands in one queue. */
+/** The delivery state of one message in one queue. */
 enum EntryState {
-    /** Waits for a consumer. */
+    /** Waiting for a consumer. */
     READY,
-    /** Handed out, not acknowledged. */
+    /** Delivered and not yet acknowledged. */
     LOCKED,
-    /** No longer there. */
+    /** Removed. */
     GONE,
-    /** Waits for its time. */
+    /** Waiting for its delivery or redelivery time. */
     DELAYED;
 
     private static final EntryState[] STATES = values();

@@ -1,11 +1,11 @@
 package io.epona.broker.queue;
 
 /**
- * What an entry of a queue says of its message beside the numbers, packed into an int: how many queues share the
- * message, whether a restart skips it, and how often it was delivered and came back.
+ * Packs a queue entry's attributes into an int: the number of queues that share the message, whether it is spilled
+ * (skipped on restart), and its delivery count.
  */
 public final class EntryTraits {
-    /** More queues than this that share a message count as this many. */
+    /** The share count saturates at this value. */
     static final int MAX_SHARES = 0x1FFF;
 
     static final int MAX_DELIVERY_COUNT = 0xFFFF;
@@ -15,20 +15,20 @@ public final class EntryTraits {
     private static final int DELIVERY_COUNT_SHIFT = 16;
     private static final int ONE_DELIVERY = 1 << DELIVERY_COUNT_SHIFT;
     private static final int STATE_MASK = 3;
-    /** What a record takes beside the message and its list of queues, about. */
+    /** Approximate size of a record without its message and its list of queues. */
     private static final int RECORD_OVERHEAD = 64;
 
-    /** What each queue takes in that list once compaction has copied the record, rounded up. */
+    /** Size of each queue in that list after compaction has copied the record, rounded up. */
     private static final int QUEUE_OVERHEAD = 16;
 
     private EntryTraits() {}
 
     /**
-     * The traits of a message.
+     * Packs the attributes.
      *
-     * @param shares how many queues have it, at least 1
-     * @param isSpilled whether it is in the journal although it does not outlive the broker
-     * @param deliveryCount how often it was delivered and came back
+     * @param shares the number of queues that have the message, at least 1
+     * @param isSpilled whether the message is in the journal although it does not survive a restart
+     * @param deliveryCount how often the message was delivered and requeued
      */
     public static int of(int shares, boolean isSpilled, int deliveryCount) {
         return Math.min(shares, MAX_SHARES) << SHARES_SHIFT
@@ -46,7 +46,7 @@ public final class EntryTraits {
         return (traits & SPILLED) != 0;
     }
 
-    /** How often the message was delivered and came back. */
+    /** How often the message was delivered and requeued. */
     public static int deliveryCount(int traits) {
         return traits >>> DELIVERY_COUNT_SHIFT;
     }

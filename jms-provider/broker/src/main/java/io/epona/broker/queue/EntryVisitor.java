@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
-/** Is shown entries of a queue. */
+/** A callback for queue entries. */
 @FunctionalInterface
 public interface EntryVisitor {
-    /** Shown one entry; the chunk and index name it until it is gone. */
+    /** Visits one entry. The chunk and index identify it until it is removed. */
     void onEntry(EntryChunk chunk, int index);
 }

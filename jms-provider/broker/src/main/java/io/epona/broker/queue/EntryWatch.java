@@ -1,6 +1,6 @@
 package io.epona.broker.queue;
 
-/** Hears of the entries of a lane whose states change. */
+/** Notified of state changes of a lane's entries, in order to track message groups. */
 interface EntryWatch {
     /** The state of an entry is about to change; {@link #enter} follows. */
     void leave(EntryChunk chunk, int index);
@@ -8,9 +8,9 @@ interface EntryWatch {
     /** The state of an entry has changed. */
     void enter(EntryChunk chunk, int index);
 
-    /** A branch of a distributed transaction has consumed a message that is in flight. */
+    /** An XA branch has consumed an in-flight message. */
     void hold(EntryChunk chunk, int index);
 
-    /** A session works again on the branch that has consumed a message. */
+    /** A session has resumed the XA branch that consumed a message. */
     void resume(EntryChunk chunk, int index, Object session);
 }

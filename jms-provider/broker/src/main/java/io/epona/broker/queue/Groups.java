@@ -5,41 +5,42 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which consumer of a queue has which group. A group is at one consumer as long as that has messages of it in flight, and
- * at nobody while one of them waits: for its next delivery, or for the end of a branch that has consumed it. What comes
- * meanwhile is passed over, and looked at again when the group is free or its consumer can take more.
+ * Assigns the message groups of one queue to consumers. A group belongs to one consumer while that consumer has
+ * messages of it in flight. It is blocked while one of its messages awaits redelivery, or the completion of the XA
+ * branch that consumed it. Messages that cannot be delivered for these reasons are skipped, and revisited when the
+ * group is free or its owner can accept more.
  *
- * <p>In memory is a row for each group of which something is in flight or waits. Those of others stay as long as there is
- * room, so that a consumer mostly gets a group again that it had before.
+ * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
+ * is room, so that a group usually returns to its previous consumer.
  */
 final class Groups implements EntryWatch {
     private static final int WIDTH = 3;
-    /** The number of the consumer that has the group, in front of {@link #since}. */
+    /** Column: the owner's number in the high half, {@link #since} in the low half. */
     private static final int OWNER = 1;
-    /** How many messages are in flight at consumers, in front of how many wait. */
+    /** Column: the count of in-flight messages in the high half, of blocking messages in the low half. */
     private static final int COUNTS = 2;
 
     private static final long ONE_IN_FLIGHT = 1L << Integer.SIZE;
     private static final long ONE_WAITING = 1;
 
-    /** For so many groups there is room without need. */
+    /** The table keeps this capacity even if no group is active. */
     private static final int SPARE_CAPACITY = 4096;
 
     private static final int NOBODY = 0;
-    /** The next message begins the group anew, whoever gets it. */
+    /** The next message starts the group again, whichever consumer receives it. */
     private static final int CLOSED = 0;
 
     private final Lane[] lanes;
     private final ConsumerLine line;
     private final Runnable onWork;
     private final KeyTable table = new KeyTable(WIDTH);
-    /** Consumers that have had messages of groups and are not closed, by the numbers that they got then. */
+    /** Open consumers that have received grouped messages, by their owner numbers. */
     private final Int2ObjectHashMap<QueueConsumer> owners = new Int2ObjectHashMap<>();
-    /** Closed consumers with messages that their sessions have yet to settle. */
+    /** Closed consumers whose sessions still have to settle their messages. */
     private final List<QueueConsumer> leaving = new ArrayList<>(0);
 
     private int lastOwner = NOBODY;
-    /** Goes up with each consumer that comes: groups that were given away before are to be dealt out anew. */
+    /** Incremented whenever a consumer attaches. Groups assigned in an earlier epoch are rebalanced. */
     private int era = 1;
 
     private int activeCount;
@@ -55,7 +56,7 @@ final class Groups implements EntryWatch {
         this.onWork = onWork;
     }
 
-    /** From now on messages in these lanes may belong to groups. */
+    /** Enables message groups for these lanes. */
     static Groups begin(Lane[] lanes, ConsumerLine line, Runnable onWork) {
         Groups groups = new Groups(lanes, line, onWork);
         line.setGroups(groups);
@@ -67,7 +68,7 @@ final class Groups implements EntryWatch {
         return groups;
     }
 
-    /** Heap of the rows that it keeps even when no group is active. */
+    /** Heap size of the rows that are kept even if no group is active. */
     long spareBytes() {
         return (long) Math.min(table.capacity(), 2 * SPARE_CAPACITY) * WIDTH * Long.BYTES;
     }
@@ -76,7 +77,7 @@ final class Groups implements EntryWatch {
         return (int) (table.get(row, OWNER) >>> Integer.SIZE);
     }
 
-    /** In which era its consumer got the group; negative if messages have come back since; or {@link #CLOSED}. */
+    /** The epoch in which the group was assigned, negated if messages were requeued since; or {@link #CLOSED}. */
     private int since(int row) {
         return (int) table.get(row, OWNER);
     }
@@ -105,7 +106,11 @@ final class Groups implements EntryWatch {
         return consumer.groupOwner();
     }
 
-    /** Who gets a message that no cursor has passed, null if nobody does now; {@code next} is whose turn it is. */
+    /**
+     * Picks the consumer for a message that no cursor has skipped, or null if it cannot be delivered now.
+     *
+     * @param next the consumer whose turn it is
+     */
     QueueConsumer taker(EntryChunk chunk, int index, QueueConsumer next) {
         long key = EntryGroup.key(chunk.group(index));
         if (key == EntryGroup.NONE) {
@@ -127,16 +132,16 @@ final class Groups implements EntryWatch {
         return isReady && mayGoOn(row, owner) ? owner : null;
     }
 
-    /** Whether a selective consumer may have a message of a group. */
+    /** Whether a selective consumer may receive a message of this group. */
     boolean admits(QueueConsumer consumer, long key) {
         int row = table.find(key);
         return row == KeyTable.NOT_THERE || table.get(row, COUNTS) == 0 || mayGoOn(row, consumer);
     }
 
     /**
-     * Whether a consumer may have more of a group of which something is in flight or waits. If another consumer has come
-     * since it got the group, it settles what it has first, so that the group can go; unless it cannot, since its
-     * transaction takes more.
+     * Whether a consumer may receive more of an active group. If another consumer has attached since the group was
+     * assigned, the owner must first settle its messages so that the group can move, unless its transaction needs more
+     * messages before it can commit.
      */
     private boolean mayGoOn(int row, QueueConsumer consumer) {
         boolean isIts = (int) table.get(row, COUNTS) == 0
@@ -147,7 +152,7 @@ final class Groups implements EntryWatch {
         return isIts && (isCurrent || !consumer.maySettleFirst());
     }
 
-    /** A consumer is about to get a message, which is locked next. */
+    /** Assigns a message's group to the consumer that is about to receive it. The message is locked next. */
     void give(QueueConsumer consumer, EntryChunk chunk, int index) {
         long group = chunk.group(index);
         if (group == EntryGroup.NONE) {
@@ -164,7 +169,7 @@ final class Groups implements EntryWatch {
         chunk.lane().takePassed(key, chunk.number(index));
     }
 
-    /** Whether another consumer has something of a message's group, or that waits. */
+    /** Whether the message's group is active and not owned by this consumer. */
     boolean isElsewhere(QueueConsumer consumer, EntryChunk chunk, int index) {
         int row = table.find(EntryGroup.key(chunk.group(index)));
         return row != KeyTable.NOT_THERE
@@ -172,13 +177,14 @@ final class Groups implements EntryWatch {
                 && (owner(row) == NOBODY || owner(row) != consumer.groupOwner());
     }
 
-    /** A client that comes back has a message, which was locked for it just now. */
+    /** Called when a message has just been locked for a resuming client that holds it. */
     void onHeld(QueueConsumer consumer, EntryChunk chunk, int index) {
         long key = EntryGroup.key(chunk.group(index));
         if (key != EntryGroup.NONE) {
             int row = findOrAdd(key);
             boolean isAlone = table.get(row, COUNTS) / ONE_IN_FLIGHT == 1;
-            // One may have acknowledged its messages, and another have the next: until that is clear nobody gets more.
+            // Two consumers may claim a group: one has acknowledged its messages, and the other has the next ones.
+            // Neither receives more until that is resolved.
             int number = numberOf(consumer);
             setOwner(row, isAlone || owner(row) == number ? number : NOBODY, era);
         }
@@ -232,7 +238,7 @@ final class Groups implements EntryWatch {
         }
     }
 
-    /** The group waits for the end of the branch. */
+    /** Blocks the group until the XA branch completes. */
     @Override
     public void hold(EntryChunk chunk, int index) {
         if (chunk.group(index) != EntryGroup.NONE) {
@@ -246,12 +252,12 @@ final class Groups implements EntryWatch {
         }
     }
 
-    /** The open consumer that has the group of a locked message, null if there is none. */
+    /** The open consumer that owns the group of a locked message, or null. */
     private QueueConsumer ownerOfLocked(EntryChunk chunk, int index) {
         return owners.get(owner(table.find(EntryGroup.key(chunk.group(index)))));
     }
 
-    /** The same branch may go on with the group, even if another consumer waits for it: the branch cannot end before. */
+    /** The same branch may continue with the group even if another consumer waits: it cannot complete otherwise. */
     @Override
     public void resume(EntryChunk chunk, int index, Object session) {
         QueueConsumer owner = chunk.group(index) == EntryGroup.NONE ? null : ownerOfLocked(chunk, index);
@@ -263,14 +269,14 @@ final class Groups implements EntryWatch {
         }
     }
 
-    /** Counts an entry that was there before. */
+    /** Counts a recovered entry. */
     void restore(EntryChunk chunk, int index) {
         if (chunk.group(index) != EntryGroup.NONE && load(chunk, index) != 0) {
             enter(chunk, index);
         }
     }
 
-    /** Has those look at what was passed over of a group who may have it now; whether there is anything. */
+    /** Offers a group's skipped messages to the consumers that may now receive them. Returns whether there are any. */
     private boolean offer(long key) {
         int row = table.find(key);
         long counts = row == KeyTable.NOT_THERE ? 0 : table.get(row, COUNTS);
@@ -297,18 +303,18 @@ final class Groups implements EntryWatch {
         return isOffered;
     }
 
-    /** Nobody gets a message now, which its lane's cursor passes. */
+    /** Skips a message that cannot be delivered now, and moves its lane's cursor past it. */
     void passOver(EntryChunk chunk, int index) {
         chunk.lane().passOver(chunk, index);
         offer(EntryGroup.key(chunk.group(index)));
     }
 
-    /** Whether some consumer may have more of a group that it has. */
+    /** Whether any consumer has been offered a skipped message of a group that it owns. */
     boolean hasOffers() {
         return offerCount > 0;
     }
 
-    /** Looks for a message of the groups that a consumer has, which was passed over; it is the own one then. */
+    /** Finds a skipped message of the consumer's groups; {@link #ownChunk} and {@link #ownIndex} then identify it. */
     boolean findOwn(Turn turn, QueueConsumer consumer) {
         while (consumer.firstOffer() != 0) {
             long number = consumer.firstOffer();
@@ -324,7 +330,7 @@ final class Groups implements EntryWatch {
                     return true;
                 }
             }
-            // It is offered again when something has changed.
+            // The message is offered again after the next change.
             consumer.dropOffer();
             offerCount--;
         }
@@ -348,7 +354,7 @@ final class Groups implements EntryWatch {
         return ownIndex;
     }
 
-    /** Whether the own message comes before the one that a lane has found; null for none. */
+    /** Whether the message from {@link #findOwn} precedes the one that a lane found. The lane is null if none did. */
     boolean isOwnNext(Lane lane, EntryChunk chunk, int index) {
         if (lane == null || lane == ownChunk.lane()) {
             return lane == null || ownChunk.number(ownIndex) <= chunk.number(index);
@@ -365,12 +371,12 @@ final class Groups implements EntryWatch {
         hasNews = false;
     }
 
-    /** Whether there is something to hand out since the turn began that it may have overlooked. */
+    /** Whether a message has become deliverable since the turn began, so that the turn may have missed it. */
     boolean hasNews() {
         return hasNews;
     }
 
-    /** A consumer comes. What one of its session had, which is closed, it may go on with: they are one transaction. */
+    /** A new consumer inherits the groups of closed consumers of its session, because they share one transaction. */
     void attach(QueueConsumer consumer) {
         era++;
         leaving.removeIf(former -> former.inFlightCount() == 0);
@@ -390,7 +396,6 @@ final class Groups implements EntryWatch {
         }
     }
 
-    /** A consumer takes nothing more. */
     void detach(QueueConsumer consumer) {
         while (consumer.firstOffer() != 0) {
             consumer.dropOffer();
@@ -401,7 +406,7 @@ final class Groups implements EntryWatch {
         }
     }
 
-    /** Whether somebody may have passed over a message that is ready; if not, nothing can be offered. */
+    /** Whether a ready message may have been skipped. If not, there is nothing to offer. */
     boolean hasPassed() {
         for (Lane lane : lanes) {
             if (lane != null && lane.hasPassed()) {
@@ -411,7 +416,7 @@ final class Groups implements EntryWatch {
         return line.hasSelective();
     }
 
-    /** The consumer that has a message cannot settle it before it gets more. */
+    /** Called when the consumer that holds this message cannot settle it until it receives more. */
     void onStarved(EntryChunk chunk, int index) {
         long key = EntryGroup.key(chunk.group(index));
         if (key != EntryGroup.NONE && offer(key)) {

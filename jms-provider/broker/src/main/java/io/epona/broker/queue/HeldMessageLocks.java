@@ -4,13 +4,13 @@ package io.epona.broker.queue;
 public final class HeldMessageLocks {
     private HeldMessageLocks() {}
 
-    /** Whether a message belongs to a group of which another consumer has something, or which waits. */
+    /** Whether the message's group is blocked, or has messages in flight at another consumer. */
     public static boolean isGroupElsewhere(MessageQueue queue, long messageNumber, QueueConsumer consumer) {
         Lane lane = queue.line().groups() == null ? null : queue.laneOf(messageNumber);
         return lane != null && queue.line().groups().isElsewhere(consumer, lane.foundChunk(), lane.foundIndex());
     }
 
-    /** Locks the message with this number for a resuming client that says it holds it, and shows it. */
+    /** Locks and visits the message with this number for a resuming client that claims to hold it. */
     public static HeldState lockHeld(MessageQueue queue, long messageNumber, EntryVisitor visitor) {
         Lane lane = queue.laneOf(messageNumber);
         if (lane == null) {
@@ -26,7 +26,7 @@ public final class HeldMessageLocks {
         return HeldState.LOCKED;
     }
 
-    /** Recovery is over: locks the message with this number for a prepared branch and shows it, if it is there. */
+    /** After recovery, locks and visits the message with this number for a prepared XA branch, if it is present. */
     public static void lockNumber(MessageQueue queue, long messageNumber, EntryVisitor visitor) {
         Lane lane = queue.laneOf(messageNumber);
         if (lane == null) {

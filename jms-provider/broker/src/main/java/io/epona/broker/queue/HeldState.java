@@ -1,11 +1,11 @@
 package io.epona.broker.queue;
 
-/** What became of a message that a resuming client says it holds. */
+/** The result of a resuming client's claim to hold a message. */
 public enum HeldState {
-    /** It is the client's, and locked for it. */
+    /** The message is now locked for the client. */
     LOCKED,
-    /** Another consumer has it, or it waits for its time. */
+    /** Another consumer holds the message, or it is delayed. */
     TAKEN,
-    /** It is no longer there. */
+    /** The message has been removed. */
     GONE
 }

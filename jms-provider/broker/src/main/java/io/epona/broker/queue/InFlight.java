@@ -3,28 +3,28 @@ package io.epona.broker.queue;
 import java.util.Arrays;
 
 /**
- * The deliveries that a consumer has and has not acknowledged, in order of their ids. A ring; a delivery that is taken from
- * the middle leaves a hole that goes when its turn comes.
+ * A consumer's unacknowledged deliveries, in a ring buffer ordered by delivery id. Removing a delivery from the middle
+ * leaves a hole, which is reclaimed when it reaches either end.
  */
 final class InFlight {
     /** Small, as there may be tens of thousands of consumers. */
     private static final int INITIAL_CAPACITY = 2;
-    /** What is larger grows by half at a time: a consumer may have millions, and free slots take memory, too. */
+    /** Above this capacity the ring grows by half: a consumer may hold millions, and free slots cost memory. */
     private static final int DOUBLED_CAPACITY = 1024;
-    /** What is larger is given up when nothing is in flight any more: once in a while a transaction takes very many. */
+    /** A larger ring is released once it is empty: an occasional transaction consumes very many messages. */
     private static final int IDLE_CAPACITY = 64 * 1024;
 
-    /** In place of a handle: there is nothing in the slot any more, whatever chunk it names. */
+    /** The handle of an empty slot, whose chunk reference is meaningless. */
     private static final int HOLE = -1;
 
     private long[] deliveryIds = new long[INITIAL_CAPACITY];
     private EntryChunk[] chunks = new EntryChunk[INITIAL_CAPACITY];
     private int[] handles = new int[INITIAL_CAPACITY];
-    /** The number of the first and of the next slot; see {@link #at}. */
+    /** Sequence numbers of the first used slot and the next free one; see {@link #at}. */
     private long head;
 
     private long tail;
-    /** The number of the slot that is at the beginning of the ring, or was before the last turn; not higher than the first's. */
+    /** The sequence number that maps to array index 0; never greater than the head. */
     private long start;
 
     private int count;
@@ -43,11 +43,11 @@ final class InFlight {
         if (tail - head == chunks.length) {
             grow();
         }
-        assert tail == head || deliveryIds[at(tail - 1)] < deliveryId : "ids must grow";
+        assert tail == head || deliveryIds[at(tail - 1)] < deliveryId : "delivery ids must increase";
         int at = at(tail++);
         deliveryIds[at] = deliveryId;
         if (chunks[at] != chunk) {
-            // Most often it is the same one as before, and to write it again would be work for the garbage collector.
+            // The chunk is usually unchanged. Skipping the store avoids the GC write barrier.
             chunks[at] = chunk;
         }
         handles[at] = chunk.handle(index);
@@ -63,7 +63,7 @@ final class InFlight {
                 && chunks[at].number(chunks[at].resolve(handles[at])) == messageNumber;
     }
 
-    /** Whether there is one from one id to another, both included. */
+    /** Whether there is a delivery in this inclusive range of ids. */
     boolean hasAny(long from, long to) {
         for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {
             if (handles[at(slot)] != HOLE) {
@@ -73,7 +73,7 @@ final class InFlight {
         return false;
     }
 
-    /** Takes out the deliveries from one id to another, both included, and shows each. */
+    /** Removes and visits the deliveries in this inclusive range of ids. */
     void take(long from, long to, EntryVisitor visitor) {
         for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {
             int at = at(slot);
@@ -98,7 +98,6 @@ final class InFlight {
         }
     }
 
-    /** Shows all. */
     void forEach(EntryVisitor visitor) {
         for (long slot = head; slot < tail; slot++) {
             int at = at(slot);
@@ -108,14 +107,14 @@ final class InFlight {
         }
     }
 
-    /** The same slots come next: among thousands of consumers the processor's caches hold little of each. */
+    /** Restarts at index 0, so that the same slots stay in the CPU cache even with thousands of consumers. */
     private void empty() {
         if (chunks.length > IDLE_CAPACITY) {
             deliveryIds = new long[INITIAL_CAPACITY];
             chunks = new EntryChunk[INITIAL_CAPACITY];
             handles = new int[INITIAL_CAPACITY];
         } else if (tail > INITIAL_CAPACITY) {
-            // What a few slots still name does no harm.
+            // Stale references in a few slots are harmless, so only longer runs are cleared.
             Arrays.fill(chunks, 0, (int) Math.min(tail, chunks.length), null);
         }
         head = 0;
@@ -137,7 +136,7 @@ final class InFlight {
         return low;
     }
 
-    /** A slot's place in the ring. */
+    /** Maps a slot's sequence number to its array index. */
     private int at(long slot) {
         int distance = (int) (slot - start);
         return distance < chunks.length ? distance : distance - chunks.length;

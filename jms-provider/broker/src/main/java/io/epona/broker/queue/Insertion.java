@@ -1,13 +1,13 @@
 package io.epona.broker.queue;
 
-/** Adds messages to a queue at the places of their numbers. That moves other entries, so none may be in flight. */
+/** Inserts messages into a queue in number order. This moves other entries, so none may be in flight. */
 public final class Insertion {
     private Insertion() {}
 
     /** A message that never expires; see {@link MessageQueue#add} and {@link EntryGroup}. */
     public record Entry(long number, long position, int length, int priority, long dueMs, int traits, long group) {}
 
-    /** Adds a message to a queue that does not have it; in between others only if the queue is suspended. */
+    /** Adds a message that is not in the queue. Inserting before other messages requires a suspended queue. */
     public static void add(MessageQueue queue, Entry entry) {
         Lane lane = queue.lanes[entry.priority()];
         if (lane == null || lane.last() == null || lane.last().lastNumber() < entry.number()) {
@@ -24,7 +24,7 @@ public final class Insertion {
             }
             return;
         }
-        assert queue.lockedCount() == 0 && !lane.find(entry.number()) : "message is there, or others are in flight";
+        assert queue.lockedCount() == 0 && !lane.find(entry.number()) : "message is already in the queue, or others are in flight";
         queue.recovery().restore(
                 entry.number(), entry.position(), entry.length(), entry.priority(), 0, entry.dueMs(), entry.traits());
         queue.addedCount++;

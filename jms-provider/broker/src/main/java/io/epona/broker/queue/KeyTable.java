@@ -1,20 +1,20 @@
 package io.epona.broker.queue;
 
 /**
- * Rows of numbers, each under a key that is not 0, side by side in one array: a row takes at most twice the room of its
- * numbers, among many rows at most 1.6 times. Single rows do not go; the table is made anew without those that say nothing any
- * more.
+ * An open-addressing hash table from non-zero keys to fixed-width rows of longs, stored in one array. After a rebuild
+ * it takes twice the size of its rows, or 1.6 times if there are many. Rows cannot be removed individually; obsolete
+ * ones are dropped by a rebuild.
  */
 final class KeyTable {
     static final int NOT_THERE = -1;
 
     private static final int MIN_CAPACITY = 16;
-    /** Of a table for more rows, less is free when it is made. */
+    /** From this row count on, a rebuild leaves less free space. */
     private static final int MANY = 8192;
 
     private static final long[] EMPTY = {};
 
-    /** How many longs a row has, the key included. */
+    /** Longs per row, including the key. */
     private final int width;
 
     private long[] cells = EMPTY;
@@ -25,13 +25,13 @@ final class KeyTable {
         this.width = width;
     }
 
-    /** Tells whether a row has something to say. */
+    /** Selects the rows that a rebuild keeps. */
     @FunctionalInterface
     interface RowFilter {
         boolean matches(int row);
     }
 
-    /** For how many rows there is a place, of which a fifth stay free. */
+    /** The number of slots, of which a fifth stay free. */
     int capacity() {
         return capacity;
     }
@@ -40,13 +40,13 @@ final class KeyTable {
         return count;
     }
 
-    /** The row of a key, until one is added; {@link #NOT_THERE} if there is none. */
+    /** The row of a key, valid until the next one is added; or {@link #NOT_THERE}. */
     int find(long key) {
         int row = place(key);
         return row != NOT_THERE && cells[row] == key ? row : NOT_THERE;
     }
 
-    /** Where the key is or would be. */
+    /** The slot that holds the key, or the free slot where it belongs. */
     private int place(long key) {
         if (capacity == 0) {
             return NOT_THERE;
@@ -61,12 +61,12 @@ final class KeyTable {
         return row;
     }
 
-    /** Whether it has to be made anew before a row is added. */
+    /** Whether the table must be rebuilt before a row is added. */
     boolean isFull() {
         return (count + 1) * 5L > capacity * 4L;
     }
 
-    /** Adds a row of zeros under a key that is not there. */
+    /** Adds a row of zeros for a key that is not in the table. */
     int add(long key) {
         assert !isFull() : "table is full";
         int row = place(key);
@@ -76,10 +76,10 @@ final class KeyTable {
     }
 
     /**
-     * Makes it anew, with room for more rows.
+     * Rebuilds the table with room for more rows.
      *
-     * @param least for how many rows there must be a place
-     * @param isKept must not ask for rows by key
+     * @param least the minimum capacity
+     * @param isKept must not look up rows by key
      */
     void rebuild(int least, RowFilter isKept) {
         int keptCount = 0;
@@ -101,14 +101,14 @@ final class KeyTable {
         }
     }
 
-    /** Forgets all rows, and takes no room. */
+    /** Removes all rows and releases the array. */
     void clear() {
         cells = EMPTY;
         capacity = 0;
         count = 0;
     }
 
-    /** @param column from 1 on, as the key is number 0 */
+    /** @param column starts at 1, because column 0 is the key */
     long get(int row, int column) {
         return cells[row + column];
     }

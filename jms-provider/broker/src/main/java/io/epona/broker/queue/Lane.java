@@ -5,25 +5,24 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The messages of one priority in one queue, in the order of their numbers. A cursor stands before the first message
- * that was never handed out; messages that came back wait in a heap and go first, in order of their numbers, so nothing
- * is scanned twice.
+ * The messages of one priority in one queue, ordered by number. A cursor marks the first message that was never
+ * delivered. Requeued messages wait in a heap and are delivered first, in number order, so nothing is scanned twice.
  */
 final class Lane {
-    /** A chunk with so many entries that are all gone is dropped although it may grow, so an empty lane stays small. */
+    /** A chunk with this many entries, all removed, is dropped even if not full, so an empty lane stays small. */
     private static final int SPENT_COUNT = 64;
 
-    /** So many messages are looked at to find the oldest that does not wait. */
+    /** How many entries are scanned for the oldest message that is not delayed. */
     private static final int OLDEST_LIMIT = 1024;
 
     private final List<EntryChunk> chunks = new ArrayList<>(1);
-    /** Of these; null if there are none. */
+    /** The last chunk, or null if there are none. */
     private EntryChunk last;
 
-    /** Null if there was never anything. */
+    /** Numbers of requeued messages; null until the first one. */
     private LongHeap returned;
 
-    /** Where the cursor stands: the chunk, null while there is none beyond the last one taken, and the index in it. */
+    /** The cursor. The chunk is null while the cursor is past the last chunk. */
     private EntryChunk cursorChunk;
 
     private int cursorIndex;
@@ -34,24 +33,19 @@ final class Lane {
     private Deadlines deadlines;
     /** Null if no message of the queue has ever had a group. */
     private EntryWatch groups;
-    /** What the cursor has passed over; null if there was never anything. */
+    /** Grouped messages that the cursor has skipped; null until the first one. */
     private PassedOver passed;
-    /** Is told of changes to the entries up to {@link #observedNumber}; null while that is 0. */
+    /** Notified of changes to entries up to {@link #observedNumber}; null while that is 0. */
     private EntryObserver observer;
 
     private long observedNumber;
 
-    /**
-     * An empty lane.
-     *
-     * @param owner the queue that it is part of, which {@link MessageQueue#of} tells
-     * @param deadlines where its runs of messages wait for their times
-     */
+    /** @param owner the lane's queue, as returned by {@link MessageQueue#of} */
     Lane(Object owner, Deadlines deadlines) {
         moveTo(owner, deadlines);
     }
 
-    /** The last run of messages, null if there is none. */
+    /** The last chunk, or null if there are none. */
     EntryChunk last() {
         return last;
     }
@@ -60,13 +54,12 @@ final class Lane {
         return owner;
     }
 
-    /** Recovery: another queue has taken it over. */
+    /** Transfers the lane to another queue during recovery. */
     void moveTo(Object newOwner, Deadlines newDeadlines) {
         owner = newOwner;
         deadlines = newDeadlines;
     }
 
-    /** From now on messages may belong to groups. */
     void setGroups(EntryWatch newGroups) {
         groups = newGroups;
     }
@@ -80,26 +73,26 @@ final class Lane {
         return observedNumber;
     }
 
-    /** A branch of a distributed transaction has consumed a message that is in flight. */
+    /** See {@link EntryWatch#hold}. */
     void hold(EntryChunk chunk, int index) {
         if (groups != null) {
             groups.hold(chunk, index);
         }
     }
 
-    /** A session works again on the branch that has consumed a message. */
+    /** See {@link EntryWatch#resume}. */
     void resume(EntryChunk chunk, int index, Object session) {
         if (groups != null) {
             groups.resume(chunk, index, session);
         }
     }
 
-    /** Says to which group the message belongs that was added last. */
+    /** Sets the group of the most recently appended message. */
     void setLastGroup(long group) {
         last.setGroup(last.size() - 1, group);
     }
 
-    /** @return the chunk that the message is now the last one of */
+    /** @return the chunk whose last entry is the new message */
     EntryChunk append(long number, long position, int length, long expirationMs, long dueMs, int traits) {
         boolean isNew = last == null || last.isFull();
         if (isNew) {
@@ -108,7 +101,7 @@ final class Lane {
         }
         boolean isUnused = isNew || last.liveCount() == 0;
         if (isUnused) {
-            // Where the last one was: among thousands of lanes the processor's caches hold little of each.
+            // Reuse the same slots, so that they stay in the CPU cache even with thousands of lanes.
             last.clear();
         }
         if (cursorChunk == null) {
@@ -121,16 +114,15 @@ final class Lane {
         return last;
     }
 
-    /** Chunks have come or gone. */
+    /** Must be called after chunks are added or removed. */
     private void findLast() {
         last = chunks.isEmpty() ? null : chunks.get(chunks.size() - 1);
     }
 
     /**
-     * Recovery: adds a message where its number belongs, in place of what is known of it if it is there already. Once all
-     * are there {@link #rewind} follows.
+     * Inserts a recovered message in number order, or overwrites its entry. {@link #rewind} follows the last one.
      *
-     * @return whether it was not there
+     * @return whether the message was absent
      */
     boolean restore(long number, long position, int length, long expirationMs, long dueMs, int traits) {
         if (last == null || number > last.lastNumber()) {
@@ -139,7 +131,7 @@ final class Lane {
         }
         int at = chunkAtOrBefore(number);
         if (at < 0) {
-            // A chunk's first number never falls: a checkpoint in progress would take the chunk for written.
+            // A chunk's first number never decreases: a running checkpoint would consider the chunk written.
             chunks.add(++at, new EntryChunk(this));
         }
         EntryChunk chunk = chunks.get(at);
@@ -149,7 +141,7 @@ final class Lane {
         }
         index = -index - 1;
         if (chunk.isFull()) {
-            // Messages that were relocated together come one after the other, so there is room where this one goes.
+            // Messages that were relocated together are replayed in sequence, so make room at this index.
             EntryChunk upper = chunk.splitAt(index);
             chunks.add(at + 1, upper);
             findLast();
@@ -169,10 +161,9 @@ final class Lane {
     }
 
     /**
-     * Recovery is over: the cursor goes before the first message.
+     * Ends recovery: moves the cursor to the first message, and makes due messages ready.
      *
-     * @param nowMs what was delayed until then is ready in its place
-     * @return how many are delayed
+     * @return how many messages remain delayed
      */
     int rewind(long nowMs) {
         chunks.removeIf(chunk -> chunk.liveCount() == 0);
@@ -186,7 +177,7 @@ final class Lane {
         return delayedCount;
     }
 
-    /** The cursor goes before the first message, so that nothing is behind it. */
+    /** Moves the cursor to the first message. */
     void resetCursor() {
         cursorChunk = chunks.isEmpty() ? null : chunks.get(0);
         cursorIndex = 0;
@@ -194,17 +185,13 @@ final class Lane {
         passed = null;
     }
 
-    /**
-     * Looks for the next message to hand out, which {@link #foundChunk()} and {@link #foundIndex()} then name.
-     *
-     * @param visibility knows which messages are not yet visible
-     */
+    /** Finds the next message to deliver; {@link #foundChunk()} and {@link #foundIndex()} then identify it. */
     boolean findReady(Visibility visibility) {
         boolean isAtReady = moveCursorToReady();
         long cursorNumber = isAtReady ? cursorChunk.number(cursorIndex) : Long.MAX_VALUE;
         while (hasReturned() && returned.peek() < cursorNumber) {
             if (find(returned.peek()) && foundChunk.state(foundIndex) == EntryState.READY) {
-                // What was passed over because it was delayed may be due before it is durable.
+                // A message that was skipped while delayed may become due before it is durable.
                 isHidden = visibility.hides(foundChunk.position(foundIndex), foundChunk.number(foundIndex));
                 return !isHidden;
             }
@@ -212,7 +199,7 @@ final class Lane {
         }
         isHidden = isAtReady && visibility.hides(cursorChunk.position(cursorIndex), cursorChunk.number(cursorIndex));
         if (foundChunk != cursorChunk) {
-            // To write what is there already would be work for the garbage collector.
+            // Skipping a redundant store avoids the GC write barrier.
             foundChunk = cursorChunk;
         }
         foundIndex = cursorIndex;
@@ -256,7 +243,7 @@ final class Lane {
         return foundIndex;
     }
 
-    /** Whether the message with this number is there; then it is the one found. */
+    /** Finds a live message by number; {@link #foundChunk()} and {@link #foundIndex()} then identify it. */
     boolean find(long number) {
         int at = chunkAtOrBefore(number);
         if (at < 0) {
@@ -272,21 +259,19 @@ final class Lane {
         return true;
     }
 
-    /** Whether the message with this number is there and ready. */
     boolean isReady(long number) {
         int at = chunkAtOrBefore(number);
         int index = at < 0 ? -1 : chunks.get(at).indexOf(number);
         return index >= 0 && chunks.get(at).state(index) == EntryState.READY;
     }
 
-    /** A message is handed out. */
     void lock(EntryChunk chunk, int index) {
         beginChange(chunk, index);
         chunk.changeState(index, EntryState.LOCKED);
         endChange(chunk, index);
     }
 
-    /** A message that was in flight or delayed is ready. */
+    /** Makes an in-flight or delayed message ready. */
     void putBack(EntryChunk chunk, int index) {
         beginChange(chunk, index);
         chunk.changeState(index, EntryState.READY);
@@ -299,7 +284,7 @@ final class Lane {
         endChange(chunk, index);
     }
 
-    /** A message that was ready or in flight waits. */
+    /** Delays a ready or in-flight message. */
     void delay(EntryChunk chunk, int index, long dueMs) {
         beginChange(chunk, index);
         chunk.delay(index, dueMs);
@@ -325,7 +310,7 @@ final class Lane {
         }
     }
 
-    /** The message that was found last is for nobody now, since its group is not free. */
+    /** Skips the message that was found last, because its group is busy. */
     void passOver(EntryChunk chunk, int index) {
         if (hasReturned() && returned.peek() == chunk.number(index)) {
             returned.removeFirst();
@@ -353,24 +338,24 @@ final class Lane {
         passed.add(EntryGroup.key(chunk.group(index)), chunk.number(index));
     }
 
-    /** Whether a message may have been passed over and be ready. */
+    /** Whether a skipped message may still be ready. */
     boolean hasPassed() {
         return passed != null && !passed.isEmpty();
     }
 
-    /** The first message of a group that was passed over and is ready, 0 if there is none. */
+    /** The number of a group's first skipped message that is ready, or 0. */
     long firstPassed(long key) {
         return passed == null ? 0 : passed.first(key);
     }
 
-    /** A message of a group is handed out. */
+    /** Called when a grouped message is delivered. */
     void takePassed(long key, long number) {
         if (passed != null) {
             passed.remove(key, number);
         }
     }
 
-    /** A group is free: the first of its messages that was passed over is found again; whether there is one. */
+    /** Makes the first skipped message of a freed group deliverable again. Returns whether there is one. */
     boolean offerPassed(long key) {
         long number = firstPassed(key);
         if (number != 0) {
@@ -379,12 +364,12 @@ final class Lane {
         return number != 0;
     }
 
-    /** Makes sure that an entry is looked at in time. */
+    /** Ensures that the chunk is scheduled no later than this entry's deadline. */
     void requireDeadline(EntryChunk chunk, int index) {
         deadlines.require(chunk, chunk.deadlineMs(index));
     }
 
-    /** Makes sure that all entries are. */
+    /** Ensures that the chunk is scheduled no later than the earliest deadline of its entries. */
     void requireDeadline(EntryChunk chunk) {
         if (chunk.hasTimes()) {
             long earliestMs = Deadlines.NEVER;
@@ -395,7 +380,7 @@ final class Lane {
         }
     }
 
-    /** Whether the cursor has passed an entry, so that it will not come to it again. */
+    /** Whether the cursor has already passed this entry. */
     private boolean isBehindCursor(EntryChunk chunk, int index) {
         if (cursorChunk == null) {
             return true;
@@ -434,7 +419,7 @@ final class Lane {
         return chunk.liveCount() == 0 && chunk.size() >= SPENT_COUNT;
     }
 
-    /** Index of the last chunk that begins at or before a number, -1 if there is none. */
+    /** The index of the last chunk that starts at or before a number, or -1. */
     private int chunkAtOrBefore(long number) {
         int low = -1;
         int high = chunks.size() - 1;
@@ -454,20 +439,20 @@ final class Lane {
         return at >= 0 && chunks.get(at) == chunk ? at : -1;
     }
 
-    /** The chunk in which a number is or belongs, null if there is none. */
+    /** The chunk that contains or would contain a number, or null if there are no chunks. */
     EntryChunk chunkAt(long number) {
         return chunks.isEmpty() ? null : chunks.get(Math.max(0, chunkAtOrBefore(number)));
     }
 
-    /** The first chunk that begins behind a number, null if there is none. */
+    /** The first chunk that starts after a number, or null. */
     EntryChunk chunkAfter(long number) {
         int at = chunkAtOrBefore(number) + 1;
         return at < chunks.size() ? chunks.get(at) : null;
     }
 
     /**
-     * The number of the oldest message that does not wait for its time, 0 for none. If very many in front of it wait, those in
-     * flight count for nothing.
+     * The number of the oldest message that is not delayed, or 0. If very many delayed messages precede it, in-flight
+     * messages are ignored.
      */
     long oldestNumber() {
         int left = OLDEST_LIMIT;

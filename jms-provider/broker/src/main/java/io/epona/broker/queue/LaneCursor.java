@@ -3,18 +3,19 @@ package io.epona.broker.queue;
 import java.util.function.LongPredicate;
 
 /**
- * Where a selective consumer stands in a lane. It has looked at every message up to a number; of those it wants none that
- * is ready, except for what came back since, which waits in a heap to be looked at again. So nothing is scanned twice.
+ * A selective consumer's position in one lane. The cursor has examined every message up to a number, and none of those
+ * that are ready matches, except for messages requeued since. These wait in a heap to be examined again, so nothing
+ * else is scanned twice.
  */
 final class LaneCursor {
     private final Lane lane;
     private final EntryFilter filter;
     private final LongPredicate isFree;
     private final LongHeap returned = new LongHeap();
-    /** What the consumer wants and may not have yet; null if there was never anything. */
+    /** Matching messages that were skipped because their groups were busy; null until the first one. */
     private PassedOver passed;
 
-    /** The entry to look at next: the chunk, null before the first one, and the index in it. */
+    /** The next entry to examine. The chunk is null before the first one. */
     private EntryChunk chunk;
 
     private int index;
@@ -22,7 +23,7 @@ final class LaneCursor {
     private EntryChunk foundChunk;
     private int foundIndex;
 
-    /** @param isFree whether the consumer may have more of a group */
+    /** @param isFree tests by group key whether the consumer may receive more of a group */
     LaneCursor(Lane lane, EntryFilter filter, LongPredicate isFree) {
         this.lane = lane;
         this.filter = filter;
@@ -33,7 +34,7 @@ final class LaneCursor {
         return lane;
     }
 
-    /** A message is ready again. What the cursor has not passed it comes to anyway. */
+    /** Called when a message becomes ready again. The cursor reaches messages ahead of it anyway. */
     void onReturned(long number) {
         if (number <= seenTo) {
             returned.add(number);
@@ -41,8 +42,8 @@ final class LaneCursor {
     }
 
     /**
-     * Looks for the next message that the consumer wants and may have, which {@link #foundChunk()} and
-     * {@link #foundIndex()} then name; it must be taken. The turn knows why none was found.
+     * Finds the next message that matches and may be delivered; {@link #foundChunk()} and {@link #foundIndex()} then
+     * identify it, and the caller must deliver it. If there is none, the turn records why.
      */
     boolean find(Turn turn) {
         while (!returned.isEmpty()) {
@@ -74,7 +75,7 @@ final class LaneCursor {
         return false;
     }
 
-    /** Whether the group of what was found is free; if it is not, the message is looked at again when it is. */
+    /** Whether the found message's group is available. If not, the message is revisited once it is. */
     private boolean mayHave() {
         long key = EntryGroup.key(foundChunk.group(foundIndex));
         if (key == EntryGroup.NONE) {
@@ -130,7 +131,7 @@ final class LaneCursor {
             chunk = lane.chunkAfter(seenTo);
             index = 0;
         } else if (index == chunk.size()) {
-            // The chunk may grow, or may even have been dropped meanwhile.
+            // The chunk may still grow, or may have been dropped in the meantime.
             EntryChunk next = lane.chunkAfter(seenTo);
             if (next != null) {
                 chunk = next;
@@ -140,7 +141,7 @@ final class LaneCursor {
         return chunk != null && index < chunk.size();
     }
 
-    /** Whether all that the chunk held is gone, and others are in its place. */
+    /** Whether the chunk was cleared and reused for newer messages. */
     private boolean hasBegunAnew() {
         return index > chunk.size() || index > 0 && chunk.number(index - 1) > seenTo;
     }

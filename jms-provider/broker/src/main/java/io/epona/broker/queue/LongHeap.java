@@ -3,11 +3,11 @@ package io.epona.broker.queue;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
 
-/** A binary heap of longs, the smallest on top, each of them once. */
+/** A binary min-heap of distinct longs. */
 final class LongHeap {
     private static final int INITIAL_CAPACITY = 16;
 
-    /** Made with the first value; most heaps never have one. */
+    /** Created with the first value; most heaps never have one. */
     private LongHashSet members;
 
     private long[] values;
@@ -21,7 +21,7 @@ final class LongHeap {
         return values[0];
     }
 
-    /** Adds a value unless it is there; whether it was not. */
+    /** Adds a value, and returns false if it was already present. */
     boolean add(long value) {
         if (members == null) {
             members = new LongHashSet();

@@ -5,11 +5,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The messages of a JMS queue, or of one subscription to a topic, by priority and arrival, and the consumers to which
- * they are handed out in turn. It refers to messages; it holds none.
+ * The messages of a JMS queue or of one topic subscription, ordered by priority and arrival, and the consumers that
+ * receive them in turn. The queue stores references to messages, not their content. Event loop only.
  */
 public final class MessageQueue {
-    /** Priorities go from 0 to one less. */
+    /** The number of JMS priorities, 0 to 9. */
     public static final int PRIORITIES = 10;
 
     private final int number;
@@ -34,18 +34,18 @@ public final class MessageQueue {
     long addedCount;
     EntryObserver observer;
 
-    /** An empty JMS queue, whose messages become due only if its owner looks. */
+    /** Creates a JMS queue with a deadline heap of its own, which no timer polls. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
         this(number, QueueName.ofQueue(name), isDurable, onWork, new Deadlines());
     }
 
     /**
-     * An empty queue.
+     * Creates an empty queue.
      *
-     * @param number of it in the journal
+     * @param number identifies the queue in the journal
      * @param isDurable whether its persistent messages survive a restart
      * @param onWork called when there may be something to dispatch
-     * @param deadlines where its runs of messages wait for their times, until {@link Rescheduling#onDeadline}
+     * @param deadlines where its chunks wait until {@link Rescheduling#onDeadline} is due
      */
     public MessageQueue(
             int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, Deadlines deadlines) {
@@ -56,12 +56,12 @@ public final class MessageQueue {
         this.deadlines = deadlines;
     }
 
-    /** The queue that a run of messages belongs to. */
+    /** The queue that a chunk belongs to. */
     public static MessageQueue of(EntryChunk chunk) {
         return (MessageQueue) chunk.lane().owner();
     }
 
-    /** The number that journal records name it by. */
+    /** The number that identifies this queue in journal records. */
     public int number() {
         return number;
     }
@@ -71,7 +71,7 @@ public final class MessageQueue {
         return name.text();
     }
 
-    /** The name with its parts. */
+    /** The structured name. */
     public QueueName fullName() {
         return name;
     }
@@ -81,12 +81,12 @@ public final class MessageQueue {
         return isDurable;
     }
 
-    /** How many messages it refers to, those in flight included. */
+    /** The number of messages, including those in flight. */
     public long messageCount() {
         return messageCount;
     }
 
-    /** How many bytes these messages have, encoded. */
+    /** The total encoded size of the messages. */
     public long byteCount() {
         return byteCount;
     }
@@ -96,7 +96,7 @@ public final class MessageQueue {
         return recovery;
     }
 
-    /** Empties a deleted queue for good: a stale reference finds no entry in it, and cannot add one. */
+    /** Permanently empties a deleted queue: a stale reference finds no entry in it and cannot add one. */
     public void retire() {
         isDiscarded = true;
         forEachChunk(chunk -> {
@@ -115,17 +115,17 @@ public final class MessageQueue {
         onWork.accept(this);
     }
 
-    /** Former consumers that may have messages of it: it hands out nothing as long as there are any. */
+    /** Former consumers that may still hold messages. The queue delivers nothing while there are any. */
     public AwaitedHolders awaitedHolders() {
         return awaitedHolders;
     }
 
-    /** How many of these wait for their time. */
+    /** The number of delayed messages. */
     public long delayedCount() {
         return delayedCount;
     }
 
-    /** How many of these are in flight. */
+    /** The number of in-flight messages. */
     public int lockedCount() {
         return line.lockedCount();
     }
@@ -135,26 +135,25 @@ public final class MessageQueue {
         return consumerCount;
     }
 
-    /** Whether it is due to be dispatched; kept for the dispatcher, so that it is listed once. */
+    /** Whether the dispatcher has listed this queue. The flag prevents listing it twice. */
     public boolean isScheduled() {
         return isScheduled;
     }
 
-    /** Notes whether it is due to be dispatched. */
     public void setScheduled(boolean isScheduled) {
         this.isScheduled = isScheduled;
     }
 
-    /** Where the message is for whose sake it asks to be dispatched; negative if there may be something else, too. */
+    /** The position of the new message that triggered this dispatch request; negative if there may be other work. */
     public long newsPosition() {
         return newsPosition;
     }
 
     /**
-     * Adds a message; numbers must grow.
+     * Appends a message. Message numbers must increase.
      *
-     * @param expirationMs from when on it is not handed out any more, 0 for never
-     * @param dueMs until when it is not handed out yet, 0 for at once
+     * @param expirationMs the expiration time, or 0 for never
+     * @param dueMs the earliest delivery time, or 0 for no delay
      * @param traits see {@link EntryTraits}
      */
     public void add(
@@ -191,7 +190,7 @@ public final class MessageQueue {
         return lane;
     }
 
-    /** The message that was added last, with this priority, belongs to a group: see {@link EntryGroup}. */
+    /** Sets the group of the message that was last added with this priority: see {@link EntryGroup}. */
     public void setLastGroup(int priority, long group) {
         requireGroups();
         lanes[priority].setLastGroup(group);
@@ -203,7 +202,7 @@ public final class MessageQueue {
         }
     }
 
-    /** Shows the message with this number and priority, if it is there. */
+    /** Visits the message with this number and priority, if it is in the queue. */
     public void show(long messageNumber, int priority, EntryVisitor visitor) {
         Lane lane = lanes[priority];
         if (lane != null && lane.find(messageNumber)) {
@@ -211,24 +210,24 @@ public final class MessageQueue {
         }
     }
 
-    /** The first run of messages of a priority that begins behind a number, null if there is none. */
+    /** The first chunk of a priority that starts after a number, or null. */
     public EntryChunk chunkAfter(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunkAfter(messageNumber);
     }
 
-    /** The run of messages of a priority in which a number is or belongs, null if there is none. */
+    /** The chunk of a priority that contains or would contain a number, or null. */
     EntryChunk chunkAt(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunkAt(messageNumber);
     }
 
-    /** Counts a consumer in. It is lined up when it is active and has credit. */
+    /** Attaches a consumer. It takes part in dispatch once it is active and has credit. */
     public void attach(QueueConsumer consumer) {
         assert consumer.queue() == this;
         consumerCount++;
         line.attach(consumer);
     }
 
-    /** Counts a consumer out. */
+    /** Deactivates and detaches a consumer. */
     public void detach(QueueConsumer consumer) {
         consumer.deactivate();
         consumerCount--;
@@ -236,7 +235,7 @@ public final class MessageQueue {
         shrinkIfIdle();
     }
 
-    /** A queue without messages and consumers keeps nothing that the next message could not have made anew. */
+    /** Frees the lanes of a queue without messages or consumers. The next message recreates them. */
     void shrinkIfIdle() {
         if (messageCount == 0 && consumerCount == 0) {
             Arrays.fill(lanes, null);
@@ -244,34 +243,33 @@ public final class MessageQueue {
         }
     }
 
-    /** Whether one consumer alone gets messages, until it leaves and has settled what it has. */
+    /** An exclusive queue delivers to one consumer only, until that consumer closes and has settled its messages. */
     public void setExclusive(boolean isExclusive) {
         line.setExclusive(isExclusive);
     }
 
-    /** Lets a consumer take its turn if it can take a message. */
+    /** Enqueues a consumer for dispatch if it can accept a message. */
     public void lineUp(QueueConsumer consumer) {
         if (line.add(consumer)) {
             onWork.accept(this);
         }
     }
 
-    /** A place to stand for a consumer that wants some messages only. */
+    /** Creates the cursor of a selective consumer. */
     SelectiveCursor cursor(EntryFilter filter, QueueConsumer consumer) {
         return new SelectiveCursor(lanes, filter, key -> line.groups().admits(consumer, key));
     }
 
-    /** Its consumers that can take a message. */
     ConsumerLine line() {
         return line;
     }
 
     /**
-     * Hands out messages to the consumers in line. Those who want some messages only look at a limited number in one turn;
-     * one who has not come to the end steps back behind the others and goes on in the next turn.
+     * Delivers messages to the waiting consumers. A selective consumer scans a limited number of messages per turn; if
+     * it does not finish, it moves behind the others and continues in the next turn.
      *
-     * @param turn has just begun
-     * @return why it ended
+     * @param turn a turn that has just begun
+     * @return why the turn ended
      */
     public DispatchResult dispatch(Turn turn) {
         if (!awaitedHolders.isEmpty()) {
@@ -282,8 +280,8 @@ public final class MessageQueue {
     }
 
     /**
-     * Hands out no messages from a number on, 0 for all, before the record at a position is durable, although they are
-     * themselves. The position is not lower than in former calls.
+     * Withholds the messages from a number on (0 for all) until the record at a position is durable, even if the
+     * messages themselves are durable. Positions must not decrease between calls.
      */
     public void withhold(long firstNumber, long position) {
         withheld = Withheld.plus(withheld, firstNumber, position);
@@ -294,12 +292,12 @@ public final class MessageQueue {
         line.onLocked();
     }
 
-    /** Whether nobody consumes from it or has messages of it in flight. */
+    /** Whether the queue has no consumers and no messages in flight. */
     public boolean isIdle() {
         return consumerCount == 0 && lockedCount() == 0;
     }
 
-    /** Puts a message that was taken out of flight back to its place. */
+    /** Requeues an in-flight message in its original order. The caller has taken it from its holder. */
     public void putBack(EntryChunk chunk, int index) {
         assert chunk.isInFlight(index);
         line.onReleased();
@@ -312,7 +310,7 @@ public final class MessageQueue {
         onWork.accept(this);
     }
 
-    /** Lets a message wait that is ready or was taken out of flight; others are handed out in the meantime. */
+    /** Delays a message that is ready or was taken from its holder. Later messages are delivered meanwhile. */
     public void delay(EntryChunk chunk, int index, long dueMs) {
         if (chunk.state(index) == EntryState.LOCKED) {
             line.onReleased();
@@ -321,7 +319,7 @@ public final class MessageQueue {
         chunk.lane().delay(chunk, index, dueMs);
     }
 
-    /** Removes a message, be it ready, delayed or taken out of flight. */
+    /** Removes a message that is ready, delayed, or was taken from its holder. */
     public void remove(EntryChunk chunk, int index) {
         takeOut(chunk, index);
         shrinkIfIdle();
@@ -338,7 +336,7 @@ public final class MessageQueue {
         messageCount--;
     }
 
-    /** Whether it and its messages are gone. */
+    /** Whether the queue has been deleted. */
     public boolean isDiscarded() {
         return isDiscarded;
     }
@@ -352,12 +350,12 @@ public final class MessageQueue {
         return null;
     }
 
-    /** Shows all runs of messages; the visitor must not change the queue. */
+    /** Visits all chunks. The visitor must not change the queue. */
     public void forEachChunk(Consumer<EntryChunk> visitor) {
         Arrays.stream(lanes).filter(Objects::nonNull).forEach(lane -> lane.forEachChunk(visitor));
     }
 
-    /** Shows all messages, those in flight included; the visitor must not change the queue. */
+    /** Visits all messages, including those in flight. The visitor must not change the queue. */
     public void forEach(EntryVisitor visitor) {
         forEachChunk(chunk -> chunk.forEachLive(visitor));
     }

@@ -1,6 +1,6 @@
 package io.epona.broker.queue;
 
-/** A queue as its {@link EntryObserver} sees it: entries are scanned once, a few at a time, and found again by number. */
+/** An {@link EntryObserver}'s view of a queue: entries are scanned once, in small batches, and looked up by number. */
 public final class ObservedQueue {
     private final MessageQueue queue;
     private EntryChunk foundChunk;
@@ -23,7 +23,7 @@ public final class ObservedQueue {
         return queue.observer != null && !queue.isDiscarded() && queue.observer.blocksDispatch();
     }
 
-    /** Leaves a queue without an observer. */
+    /** Removes a queue's observer. */
     public static void release(MessageQueue queue) {
         queue.observer = null;
         for (Lane lane : queue.lanes) {
@@ -36,7 +36,7 @@ public final class ObservedQueue {
     /**
      * Visits entries that have not been scanned. The visitor must not change the queue.
      *
-     * @return how many were scanned, gone ones included; less than the limit if none is left
+     * @return how many were scanned, including removed ones; less than the limit if none is left
      */
     public int scan(int limit, EntryVisitor visitor) {
         int count = 0;
@@ -68,7 +68,7 @@ public final class ObservedQueue {
         return count;
     }
 
-    /** Whether the message with this number is in the queue; {@link #chunk} and {@link #index} then name it. */
+    /** Whether the message with this number is in the queue; {@link #chunk} and {@link #index} then identify it. */
     public boolean find(long number) {
         for (Lane lane : queue.lanes) {
             EntryChunk chunk = lane == null ? null : lane.chunkAt(number);

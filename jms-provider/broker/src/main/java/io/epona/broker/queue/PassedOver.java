@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Messages of a lane that are ready, and that a cursor has passed over since their groups were not free: those of each group
- * in order of their numbers, in a ring.
+ * The ready messages of a lane that a cursor skipped because their groups were busy. Each group has a circular linked
+ * list, ordered by message number.
  */
 final class PassedOver {
     private static final int RINGS_WIDTH = 2;
-    /** Of a group's ring the first message, and the one that was added last. */
+    /** Column: the first node of a group's list in the high half, the most recently added in the low half. */
     private static final int ENDS = 1;
-    /** The place 0 is not used, so that it can stand for none. */
+    /** Node 0 is unused, so that it can mean none. */
     private static final int NONE = 0;
 
     private static final int INITIAL_CAPACITY = 16;
@@ -25,7 +25,7 @@ final class PassedOver {
     private int firstFree = NONE;
     private int count;
 
-    /** @param isReady whether the message with a number is there and ready */
+    /** @param isReady tests by number whether a message is present and ready */
     PassedOver(LongPredicate isReady) {
         this.isReady = isReady;
     }
@@ -42,12 +42,11 @@ final class PassedOver {
         rings.set(row, ENDS, (long) first << Integer.SIZE | latest);
     }
 
-    /** Whether there is nothing to offer, whatever group is free. */
     boolean isEmpty() {
         return count == 0;
     }
 
-    /** The first message of a group that is still ready, 0 if there is none. */
+    /** The number of the group's first message that is still ready, or 0. */
     long first(long key) {
         int row = rings.find(key);
         while (row != KeyTable.NOT_THERE && count > 0 && first(row) != NONE) {
@@ -55,13 +54,13 @@ final class PassedOver {
             if (isReady.test(number)) {
                 return number;
             }
-            // Somebody else has it, or had.
+            // The message has been delivered or removed in the meantime.
             removeFirst(row);
         }
         return 0;
     }
 
-    /** Adds a message unless it is there. */
+    /** Adds a message unless it is present. */
     void add(long key, long number) {
         int row = rings.find(key);
         if (row == KeyTable.NOT_THERE) {
@@ -90,8 +89,8 @@ final class PassedOver {
     }
 
     /**
-     * The message behind which a number belongs, or which has it. Most come at the end, and many that come back one behind
-     * the other somewhere else.
+     * The node that holds a number, or after which it belongs. Most numbers go at the end. Requeued ones tend to come
+     * in sequence, so the search starts at the most recently added node.
      */
     private int place(int first, int latest, long number) {
         int last = previous[first];
@@ -126,7 +125,7 @@ final class PassedOver {
         return taken;
     }
 
-    /** A message is handed out: it goes if it is the first of its group. */
+    /** Removes a delivered message if it is the first of its group. */
     void remove(long key, long number) {
         int row = rings.find(key);
         if (row != KeyTable.NOT_THERE && first(row) != NONE && numbers[first(row)] == number) {

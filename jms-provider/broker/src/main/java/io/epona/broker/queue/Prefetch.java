@@ -3,20 +3,21 @@ package io.epona.broker.queue;
 import java.util.Iterator;
 
 /**
- * Reads what the next queues and consumers will need. Among thousands that is far from the processor's caches. One after the other
- * they would wait for piece after piece; here each step reads the next piece for all of them at the same time.
+ * Warms the CPU cache for the queues and consumers that are processed next. With thousands of them, processing one at a
+ * time would stall on each pointer in turn. Here each loop follows one pointer for the whole batch, so that the cache
+ * misses overlap.
  */
 public final class Prefetch {
-    /** So many queues or consumers are looked at together. */
+    /** The maximum number of queues or consumers in a batch. */
     public static final int LIMIT = 32;
 
-    /** That of messages whose sender says nothing. */
+    /** The JMS default priority. */
     private static final int USUAL_PRIORITY = 4;
 
-    /** Without it the compiler would leave out what is read. */
+    /** Keeps the JIT compiler from eliminating the reads. */
     private int fetched;
 
-    /** Queues are about to get a message each; some may be null. */
+    /** Prefetches queues that are about to receive a message each. Elements may be null. */
     public void beforeAdding(MessageQueue[] queues) {
         int sum = readQueues(queues);
         for (MessageQueue queue : queues) {
@@ -50,7 +51,7 @@ public final class Prefetch {
         return sum;
     }
 
-    /** The next queues are about to hand out a message each; there must be so many. */
+    /** Prefetches the queues that are dispatched next. There must be at least {@code count} of them. */
     public void beforeTurns(Iterable<MessageQueue> next, int count) {
         Iterator<MessageQueue> iterator = next.iterator();
         MessageQueue[] queues = new MessageQueue[count];
@@ -65,7 +66,7 @@ public final class Prefetch {
         fetched += readConsumers(consumers);
     }
 
-    /** Consumers are about to settle something; some may be null. */
+    /** Prefetches consumers that are about to settle messages. Elements may be null. */
     public void beforeSettling(QueueConsumer[] consumers) {
         int sum = readConsumers(consumers);
         MessageQueue[] queues = new MessageQueue[consumers.length];

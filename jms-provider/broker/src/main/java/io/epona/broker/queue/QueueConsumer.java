@@ -2,11 +2,11 @@ package io.epona.broker.queue;
 
 import io.epona.protocol.Protocol;
 
-/** A consumer at a queue: its credit, and its messages in flight. */
+/** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer {
     private final MessageQueue queue;
     private final DeliveryTarget target;
-    /** Where it stands if it wants some messages only; null if it wants all. */
+    /** Null unless the consumer has a selector. */
     private final SelectiveCursor cursor;
 
     private final InFlight inFlight = new InFlight();
@@ -14,40 +14,40 @@ public final class QueueConsumer {
     private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
     private long creditMessages;
     private long creditBytes;
-    /** The most that it could be sent ahead so far. */
+    /** The highest message credit so far. */
     private long windowMessages;
-    /** Since when it has had something in flight all the time. */
+    /** Since when the consumer has continuously had messages in flight. */
     private long busySinceMs;
 
     private long nextDeliveryId = 1;
     private int priority;
     private boolean isActive;
-    /** Whether it stands in the queue's line of those who can take a message. */
+    /** Whether the consumer is enqueued for dispatch. */
     private boolean isInLine;
 
-    /** Whether it takes messages from its queue, and not only from other consumers. */
+    /** Whether the consumer receives from its queue, and not only from other consumers. */
     private boolean isAttached;
 
-    /** The number by which groups name it, 0 as long as none does. */
+    /** The consumer's number in the group table; 0 until it owns a group. */
     private int groupOwner;
-    /** The next messages of groups that it has, which were passed over; null if there were never any. */
+    /** Numbers of the next skipped messages of the groups that it owns; null until the first one. */
     private LongHeap offers;
 
     private boolean takesGroupsSingly;
     private boolean saysWhenStarved;
     private boolean isStarved;
-    /** Whether its session works again on a branch that has consumed messages of its groups. */
+    /** Whether its session has resumed an XA branch that consumed messages of its groups. */
     private boolean isInResumedBranch;
 
-    /** A consumer of all messages. */
+    /** Creates a consumer without a selector. */
     public QueueConsumer(MessageQueue queue, DeliveryTarget target) {
         this(queue, target, null);
     }
 
     /**
-     * A consumer that gets nothing until it is activated.
+     * Creates a consumer, which receives nothing until it is activated.
      *
-     * @param filter which messages it wants, null for all
+     * @param filter selects its messages; null for all
      */
     public QueueConsumer(MessageQueue queue, DeliveryTarget target, EntryFilter filter) {
         this.queue = queue;
@@ -55,12 +55,11 @@ public final class QueueConsumer {
         this.cursor = filter == null ? null : queue.cursor(filter, this);
     }
 
-    /** The queue it takes from. */
     public MessageQueue queue() {
         return queue;
     }
 
-    /** Consumers with a higher priority get messages first, as long as they can take any. */
+    /** Consumers with a higher priority receive messages first, as long as they can accept any. */
     public void setPriority(int newPriority) {
         priority = newPriority;
         if (newPriority != 0) {
@@ -72,12 +71,12 @@ public final class QueueConsumer {
         return priority;
     }
 
-    /** Lets it have no more messages in flight than this. */
+    /** Limits the number of in-flight messages. */
     public void limitInFlight(int limit) {
         inFlightLimit = limit;
     }
 
-    /** Adds to what may be sent ahead. */
+    /** Grants flow-control credit. */
     public void addCredit(long messages, long bytes) {
         creditMessages = Math.min(inFlightLimit, creditMessages + messages);
         windowMessages = Math.max(windowMessages, creditMessages);
@@ -85,67 +84,67 @@ public final class QueueConsumer {
         queue.lineUp(this);
     }
 
-    /** Takes all credit back, as when the client starts anew. */
+    /** Revokes all credit, for example when the client starts over. */
     public void clearCredit() {
         creditMessages = 0;
         creditBytes = 0;
     }
 
-    /** Numbers the next delivery; used when a consumer resumes. */
+    /** Sets the next delivery id of a resuming consumer. */
     public void resumeAt(long deliveryId) {
         nextDeliveryId = deliveryId;
     }
 
-    /** Lets it get messages. */
+    /** Starts delivery. */
     public void activate() {
         isActive = true;
         queue.lineUp(this);
     }
 
-    /** Whether it may get messages. */
+    /** Whether delivery is started. */
     public boolean isActive() {
         return isActive;
     }
 
-    /** Lets it get no more messages; what is in flight stays with it. */
+    /** Stops delivery. In-flight messages stay with the consumer. */
     public void deactivate() {
         isActive = false;
     }
 
-    /** How many deliveries are not acknowledged. */
+    /** The number of unacknowledged deliveries. */
     public int inFlightCount() {
         return inFlight.count();
     }
 
-    /** How many of these were sent ahead and not yet taken by the application, as far as its client has said. */
+    /** How many deliveries the client has prefetched and not yet passed to the application, judging by its credit. */
     public long prefetchedCount() {
         return Math.min(inFlight.count(), windowMessages - creditMessages);
     }
 
-    /** Whether it has had something in flight all the time since then, or longer, while messages wait. */
+    /** Whether the consumer has continuously had messages in flight since this time, while others are ready. */
     public boolean isHoldingUp(long sinceMs) {
         return inFlight.count() > 0
                 && busySinceMs <= sinceMs
                 && queue.messageCount() > queue.lockedCount() + queue.delayedCount();
     }
 
-    /** Whether a message is in flight as this delivery. */
+    /** Whether this message is in flight under this delivery id. */
     public boolean hasInFlight(long deliveryId, long messageNumber) {
         return inFlight.has(deliveryId, messageNumber);
     }
 
-    /** Whether there is something in flight from one delivery to another, both included. */
+    /** Whether any delivery in this inclusive range of ids is in flight. */
     public boolean hasAnyInFlight(long from, long to) {
         return inFlight.hasAny(from, to);
     }
 
-    /** Takes deliveries out of flight, both ends included, and shows each: the caller removes or returns them. */
+    /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */
     public void takeInFlight(long from, long to, EntryVisitor visitor) {
         boolean wasFull = inFlight.count() >= inFlightLimit;
         isStarved = false;
         inFlight.take(from, to, visitor);
         if (wasFull) {
-            // It has left the line with credit, so that its client has no reason to grant more.
+            // The consumer was dequeued with credit left, so its client has no reason to grant more.
             queue.lineUp(this);
         }
     }
@@ -195,8 +194,8 @@ public final class QueueConsumer {
     }
 
     /**
-     * Has a delivery that is in flight already: another consumer's that was taken from it, or a resuming client's. Its id is
-     * higher than those of all in flight.
+     * Adopts a delivery that is already in flight: one taken from another consumer, or held by a resuming client. Its
+     * id must be higher than all ids in flight.
      */
     public void hold(long deliveryId, EntryChunk chunk, int index) {
         inFlight.add(deliveryId, chunk, index);
@@ -206,20 +205,20 @@ public final class QueueConsumer {
     }
 
     /**
-     * Says how it deals with messages of a group.
+     * Configures the handling of message groups.
      *
-     * @param singly whether it must not have two of one group, since it gives them to several sessions
-     * @param canSayWhenStarved whether its client calls {@link #starve} when need be
+     * @param singly whether the consumer may hold only one message per group, because it feeds several sessions
+     * @param canSayWhenStarved whether its client reports starvation through {@link #starve}
      */
     public void treatGroups(boolean singly, boolean canSayWhenStarved) {
         takesGroupsSingly = singly;
         saysWhenStarved = canSayWhenStarved;
     }
 
-    /** Its application waits for a message before it settles those that it has. */
+    /** Called when the application waits for another message before settling the ones that it holds. */
     public void starve() {
         isStarved = true;
-        // It may have millions in flight, and say so each time that it waits.
+        // The consumer may have millions in flight, and report starvation every time it waits.
         if (queue.line().groups() != null && queue.line().groups().hasPassed()) {
             inFlight.forEach(queue.line().groups()::onStarved);
         }
@@ -229,7 +228,7 @@ public final class QueueConsumer {
         return takesGroupsSingly;
     }
 
-    /** Whether it will settle what it has if it gets no more of it. */
+    /** Whether the consumer will settle its messages of a group without receiving more of them. */
     boolean maySettleFirst() {
         return saysWhenStarved && !isStarved && !isInResumedBranch;
     }
@@ -246,7 +245,7 @@ public final class QueueConsumer {
         groupOwner = number;
     }
 
-    /** A message of a group that it has was passed over; whether it was not told before. */
+    /** Offers a skipped message of a group that the consumer owns. Returns false if it was already offered. */
     boolean offer(long number) {
         if (offers == null) {
             offers = new LongHeap();
@@ -254,7 +253,7 @@ public final class QueueConsumer {
         return offers.add(number);
     }
 
-    /** The lowest number of a message that was offered, 0 if there is none. */
+    /** The lowest offered message number, or 0. */
     long firstOffer() {
         return offers == null || offers.isEmpty() ? 0 : offers.peek();
     }
@@ -267,12 +266,12 @@ public final class QueueConsumer {
         return target.session();
     }
 
-    /** Whether the queue is exclusive, and another consumer has it or has yet to settle messages of it. */
+    /** Whether the queue is exclusive and another consumer owns it or still has to settle messages. */
     public boolean isStandby() {
         return queue.line().isStandby(this);
     }
 
-    /** Shows the entries that it has in flight. */
+    /** Visits the in-flight entries. */
     public void forEachInFlight(EntryVisitor visitor) {
         inFlight.forEach(visitor);
     }

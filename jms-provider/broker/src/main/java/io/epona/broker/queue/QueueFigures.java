@@ -1,11 +1,11 @@
 package io.epona.broker.queue;
 
 /**
- * What a queue or subscription has at this time, or several together, and what has come and gone since the broker's start.
+ * A snapshot of the gauges of one or more queues or subscriptions, and their counters since the broker started.
  *
- * @param oldestNumber the number of the oldest message that does not wait for its time, 0 if there is none
- * @param added how many messages have come
- * @param removed how many have left, for whatever reason
+ * @param oldestNumber the number of the oldest message that is not delayed, or 0
+ * @param added how many messages were added
+ * @param removed how many were removed, for any reason
  */
 public record QueueFigures(
         long messages,
@@ -16,7 +16,7 @@ public record QueueFigures(
         long oldestNumber,
         long added,
         long removed) {
-    /** Of none. */
+    /** All zeros. */
     public static final QueueFigures NONE = new QueueFigures(0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Event loop only. */
@@ -40,7 +40,7 @@ public record QueueFigures(
         return number == 0 || other != 0 && other < number ? other : number;
     }
 
-    /** Of both. */
+    /** The sum of both. */
     public QueueFigures plus(QueueFigures other) {
         return new QueueFigures(
                 messages + other.messages,

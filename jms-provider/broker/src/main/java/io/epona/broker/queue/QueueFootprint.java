@@ -3,22 +3,22 @@ package io.epona.broker.queue;
 import java.util.function.LongConsumer;
 
 /**
- * Estimates the heap of a queue's entries from the arrays that hold them, so a run of which one message is left counts whole.
- * It includes what delivering them may take: draining a full broker must not need more than its budget. Event loop only.
+ * Estimates the heap size of a queue's entries from their arrays, so a chunk with one live message counts in full. It
+ * includes a reserve for delivery: draining a full broker must not exceed the heap budget. Event loop only.
  */
 public final class QueueFootprint {
     private static final int LANE = 128;
     private static final int CHUNK = 128;
 
-    /** A message in flight, in a ring that grows by half. */
+    /** Per in-flight message, in a ring that grows by half. */
     private static final int DELIVERY_RESERVE = 24;
 
-    /** A message that is passed over while its group is busy, or the row of a group that is. */
+    /** Per message skipped while its group is busy, or per row of a busy group. */
     private static final int GROUP_RESERVE = 40;
 
     private QueueFootprint() {}
 
-    /** Reports the bytes of each of its parts. */
+    /** Reports the size of each part of the queue. */
     public static void count(MessageQueue queue, LongConsumer bytes) {
         Groups groups = queue.line().groups();
         int reserve = DELIVERY_RESERVE + (groups == null ? 0 : GROUP_RESERVE);

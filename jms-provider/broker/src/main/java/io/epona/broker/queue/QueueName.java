@@ -1,25 +1,25 @@
 package io.epona.broker.queue;
 
 /**
- * The name of a {@link MessageQueue}: that of a JMS queue, or what subscription its messages are for.
+ * The name of a {@link MessageQueue}, which is either a JMS queue or a topic subscription.
  *
- * @param destination name of the queue or topic
- * @param isTopic whether it is a subscription's
- * @param clientId of the subscription, empty for none
- * @param subscription its name, empty for none
+ * @param destination the name of the queue or topic
+ * @param isTopic whether this names a subscription
+ * @param clientId the subscription's client id, or empty
+ * @param subscription the subscription's name, or empty
  */
 public record QueueName(String destination, boolean isTopic, String clientId, String subscription) {
-    /** That of a JMS queue. */
+    /** Names a JMS queue. */
     public static QueueName ofQueue(String name) {
         return new QueueName(name, false, "", "");
     }
 
-    /** That of a subscription without a name. */
+    /** Names an anonymous subscription. */
     public static QueueName ofTopic(String topic) {
         return new QueueName(topic, true, "", "");
     }
 
-    /** That of a subscription that has one. */
+    /** Names a durable or shared subscription. */
     public static QueueName ofSubscription(String topic, String clientId, String subscription) {
         return new QueueName(topic, true, clientId, subscription);
     }

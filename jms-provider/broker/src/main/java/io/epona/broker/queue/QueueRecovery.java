@@ -17,15 +17,15 @@ public final class QueueRecovery {
         return recoveredCount;
     }
 
-    /** Recovery: a message, which is there, belongs to a group. */
+    /** Sets the group of a message that has been restored. */
     public void restoreGroup(long messageNumber, int priority, long group) {
         isGrouped = true;
         queue.show(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
     }
 
     /**
-     * Recovery: adds a message, whatever its number, or says anew what is known of it. {@link #finishRecovery} follows
-     * before anything else than recovery is done.
+     * Adds a message with any number, or overwrites its entry. {@link #finishRecovery} must follow before the queue is
+     * used for anything but recovery.
      */
     public void restore(
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
@@ -35,7 +35,7 @@ public final class QueueRecovery {
         }
     }
 
-    /** Recovery: a message, if it is there, came back after so many deliveries and, unless 0, is due at a time. */
+    /** Restores the delivery count and, unless 0, the redelivery time of a requeued message, if it is present. */
     public void restoreReturn(long messageNumber, int deliveryCount, long dueMs) {
         Lane lane = queue.laneOf(messageNumber);
         if (lane != null) {
@@ -43,7 +43,7 @@ public final class QueueRecovery {
         }
     }
 
-    /** Removes the message with this number, if it is there; used in recovery. */
+    /** Removes the message with this number, if it is present. */
     public void removeNumber(long messageNumber) {
         Lane lane = queue.laneOf(messageNumber);
         if (lane != null) {
@@ -51,7 +51,7 @@ public final class QueueRecovery {
         }
     }
 
-    /** Recovery: takes over what was recovered for this queue before it was known by name. */
+    /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
         System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
         for (Lane lane : queue.lanes) {
@@ -65,7 +65,7 @@ public final class QueueRecovery {
         nameless.awaitedHolders().all().forEach(queue.awaitedHolders()::add);
     }
 
-    /** Recovery: all messages are there; those that were delayed until now or before are ready, others are counted. */
+    /** Ends recovery: makes due messages ready, counts the delayed ones, and rebuilds the group table. */
     public void finishRecovery(long nowMs) {
         queue.shrinkIfIdle();
         recoveredCount = queue.messageCount;

@@ -1,9 +1,9 @@
 package io.epona.broker.queue;
 
 /**
- * A walk through the messages of a queue in the order of delivery, those in flight included, up to a message number. It
- * can be continued from where it stood, by another walk and after the queue has changed: nothing keeps it in the
- * meantime.
+ * Iterates over a queue in delivery order, including in-flight messages, up to a message number. A new iterator can
+ * continue from the priority and number where an earlier one stopped, even if the queue has changed; no state has to be
+ * kept in between.
  */
 public final class QueueWalk {
     private final MessageQueue queue;
@@ -14,11 +14,11 @@ public final class QueueWalk {
     private int index;
 
     /**
-     * A walk that goes on behind a message.
+     * Creates an iterator that starts after a message.
      *
-     * @param lastNumber messages with higher numbers, which came later, are passed over
-     * @param priority of the message; {@link MessageQueue#PRIORITIES} - 1 to begin
-     * @param number of the message; 0 to begin
+     * @param lastNumber messages with higher numbers arrived later and are skipped
+     * @param priority the priority of that message; {@link MessageQueue#PRIORITIES} - 1 to start at the head
+     * @param number the number of that message; 0 to start at the head
      */
     public QueueWalk(MessageQueue queue, long lastNumber, int priority, long number) {
         this.queue = queue;
@@ -28,7 +28,8 @@ public final class QueueWalk {
     }
 
     /**
-     * Goes to the next message; false if there is none or the budget is spent. The queue must not change between calls.
+     * Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change
+     * between calls.
      */
     public boolean next(ScanBudget budget) {
         while (priority >= 0 && !budget.isSpent()) {
@@ -44,7 +45,7 @@ public final class QueueWalk {
         return false;
     }
 
-    /** Goes to the next entry of the priority; false if there is none. */
+    /** Advances to the next entry of the current priority, and returns false if there is none. */
     private boolean step() {
         if (chunk == null) {
             chunk = queue.chunkAt(priority, number);
@@ -63,27 +64,27 @@ public final class QueueWalk {
         return true;
     }
 
-    /** Whether there is nothing further. */
+    /** Whether all messages have been visited. */
     public boolean isAtEnd() {
         return priority < 0;
     }
 
-    /** The priority of the message where it stands. */
+    /** The priority of the current message. */
     public int priority() {
         return priority;
     }
 
-    /** The number of the message where it stands, 0 before the first one of the priority. */
+    /** The number of the current message; 0 before the first one of a priority. */
     public long number() {
         return number;
     }
 
-    /** The run of messages in which it stands. */
+    /** The chunk of the current message. */
     public EntryChunk chunk() {
         return chunk;
     }
 
-    /** Where in {@link #chunk()} it stands. */
+    /** The index of the current message in {@link #chunk()}. */
     public int index() {
         return index;
     }

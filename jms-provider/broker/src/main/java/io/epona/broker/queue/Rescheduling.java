@@ -1,21 +1,21 @@
 package io.epona.broker.queue;
 
-/** Moves messages in time that wait for theirs. */
+/** Handles the deadlines of delayed and expiring queue entries, and reschedules such entries. */
 public final class Rescheduling {
     private Rescheduling() {}
 
     /**
-     * A run of messages that came from {@link Deadlines#pollDue}: those that are due are ready from now on, and it waits
-     * for the next time of the others.
+     * Processes a chunk from {@link Deadlines#pollDue}: makes due messages ready, and schedules the chunk's next
+     * deadline.
      *
-     * @param onExpired is given those that have expired, and must remove or delay them
+     * @param onExpired receives the expired messages, and must remove or delay them
      */
     public static void onDeadline(MessageQueue queue, EntryChunk chunk, long nowMs, EntryVisitor onExpired) {
         for (int i = 0; i < chunk.size(); i++) {
             if (chunk.deadlineMs(i) > nowMs) {
                 continue;
             }
-            // One that expires before it is due keeps its due time, also in the expiry queue.
+            // A message that expires before it is due keeps its due time, also in the expiry queue.
             if (chunk.state(i) == EntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
                 queue.delayedCount--;
                 queue.makeReady(chunk, i);
@@ -30,15 +30,15 @@ public final class Rescheduling {
         }
     }
 
-    /** Has a run of messages that came from {@link Deadlines#pollDue} wait for another time instead. */
+    /** Reschedules a chunk from {@link Deadlines#pollDue} without processing it. */
     public static void postpone(MessageQueue queue, EntryChunk chunk, long deadlineMs) {
         queue.deadlines.require(chunk, deadlineMs);
     }
 
     /**
-     * Lets a message that is delayed wait until another time, or makes it ready; then the queue has to be dispatched.
+     * Changes the due time of a delayed message, or makes it ready. The caller must then have the queue dispatched.
      *
-     * @param dueMs 0 for no longer
+     * @param dueMs the new due time, or 0 to make the message ready
      */
     public static void moveTo(MessageQueue queue, EntryChunk chunk, int index, long dueMs) {
         queue.delayedCount--;
@@ -49,7 +49,7 @@ public final class Rescheduling {
         }
     }
 
-    /** Keeps a message that has expired, without handing it out, until a time at which it counts as expired again. */
+    /** Keeps an expired message undelivered until a later time, at which it expires again. */
     public static void keepExpired(MessageQueue queue, EntryChunk chunk, int index, long againMs) {
         long dueMs = chunk.dueMs(index);
         if (dueMs != 0) {

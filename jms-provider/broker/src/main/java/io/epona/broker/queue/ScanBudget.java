@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
 /**
- * How much may be looked at before others have their turn. Looking at an entry costs 1; looking into its message, which may
- * have to be read, costs more, the longer it is the more. What is begun may exceed the budget.
+ * Limits how much one scan may examine before yielding. An entry costs 1. Evaluating its message, which may need a disk
+ * read, costs more and grows with the size. The last operation may exceed the budget.
  */
 public final class ScanBudget {
     private static final int FULL = 16_000;
@@ -13,30 +13,30 @@ public final class ScanBudget {
     private long remaining;
 
     /**
-     * Begins anew.
+     * Resets the budget.
      *
-     * @param sharers among how many it is divided; for one it is enough for about a thousand short messages, for each of
-     *     very many for about thirty
+     * @param sharers how many scans share it. A single scan can evaluate about a thousand small messages; each of very
+     *     many, about thirty
      */
     public void refill(int sharers) {
         remaining = Math.max(LEAST, FULL / Math.max(1, sharers));
     }
 
-    /** Whether nothing more should be looked at. */
+    /** Whether the scan should stop. */
     public boolean isSpent() {
         return remaining <= 0;
     }
 
-    /** An entry is looked at. */
+    /** Charges for examining an entry. */
     public void chargeEntry() {
         remaining--;
     }
 
     /**
-     * A message is looked into.
+     * Charges for reading a message.
      *
-     * @param length of the message
-     * @param extra what it costs in addition
+     * @param length the message size
+     * @param extra the additional cost of the filter
      */
     public void chargeMessage(int length, int extra) {
         remaining -= MESSAGE_COST + (length >>> BYTES_PER_UNIT_SHIFT) + extra;

@@ -2,9 +2,7 @@ package io.epona.broker.queue;
 
 import java.util.function.LongPredicate;
 
-/**
- * Where a selective consumer stands in a queue: a cursor for each priority, made when there is something to look at.
- */
+/** A selective consumer's position in a queue: one cursor per priority, created on demand. */
 final class SelectiveCursor {
     private final Lane[] lanes;
     private final EntryFilter filter;
@@ -13,10 +11,10 @@ final class SelectiveCursor {
     private LaneCursor found;
 
     /**
-     * A place in front of the first message.
+     * Creates a cursor before the first message.
      *
-     * @param lanes those of the queue, which adds to them
-     * @param isFree whether the consumer may have more of a group
+     * @param lanes the queue's own array, to which the queue adds lanes
+     * @param isFree tests by group key whether the consumer may receive more of a group
      */
     SelectiveCursor(Lane[] lanes, EntryFilter filter, LongPredicate isFree) {
         this.lanes = lanes;
@@ -54,7 +52,9 @@ final class SelectiveCursor {
         return found.foundIndex();
     }
 
-    /** A group is free, or the consumer's: what was passed over of it is looked at again; whether there is anything. */
+    /**
+     * Revisits the skipped messages of a group that is free or owned by the consumer. Returns whether there are any.
+     */
     boolean offerPassed(long key) {
         boolean isOffered = false;
         for (LaneCursor cursor : cursors) {
@@ -63,7 +63,7 @@ final class SelectiveCursor {
         return isOffered;
     }
 
-    /** A message is ready again. */
+    /** Called when a message becomes ready again. */
     void onReturned(EntryChunk chunk, int index) {
         for (LaneCursor cursor : cursors) {
             if (cursor != null && cursor.lane() == chunk.lane()) {

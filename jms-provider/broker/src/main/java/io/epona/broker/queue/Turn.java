@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
 /**
- * One turn of dispatching: what may be done in it, and what stands in the way of doing more. The same object serves all
- * queues, one after the other.
+ * One dispatch turn of a queue: its limits, and the reasons why it could not deliver more. One instance is reused for
+ * all queues.
  */
 public final class Turn {
     private final ScanBudget budget = new ScanBudget();
@@ -15,12 +15,12 @@ public final class Turn {
     private boolean isUnfinished;
     private boolean isExhausted;
 
-    /** For any number of turns that do not read messages. */
+    /** Creates a turn that does not verify messages. */
     public Turn() {
         this((chunk, index) -> true);
     }
 
-    /** @param isIntact is asked right before a message is delivered, and has a damaged one quarantined */
+    /** @param isIntact verifies each message just before delivery, and reports corrupt ones for quarantine */
     public Turn(EntryFilter isIntact) {
         this.isIntact = isIntact;
     }
@@ -28,10 +28,11 @@ public final class Turn {
     /**
      * Begins a turn.
      *
-     * @param newDurablePosition messages in the journal from here on are not yet visible
-     * @param newNowMs messages that expire up to now go to {@code onExpired} instead, which must remove or delay them
-     * @param newLimit of messages
-     * @param sharers how many queues have a turn in this duty cycle: they share what may be scanned
+     * @param newDurablePosition messages at or after this journal position are not yet visible
+     * @param newNowMs messages that have expired by this time go to {@code newOnExpired}, which must remove or delay
+     *     them
+     * @param newLimit the maximum number of messages
+     * @param sharers how many queues are dispatched in this duty cycle and share the scan budget
      * @return this
      */
     public Turn begin(long newDurablePosition, long newNowMs, int newLimit, int sharers, EntryVisitor newOnExpired) {
@@ -39,7 +40,7 @@ public final class Turn {
         nowMs = newNowMs;
         limit = newLimit;
         if (onExpired != newOnExpired) {
-            // To write what is there already would be work for the garbage collector.
+            // Skipping a redundant store avoids the GC write barrier.
             onExpired = newOnExpired;
         }
         isHidden = false;
@@ -61,12 +62,12 @@ public final class Turn {
         return nowMs;
     }
 
-    /** Messages from a number on are not yet visible either. */
+    /** Also hides the messages from this number on. */
     void withhold(long newFirstWithheld) {
         visibility.hideFromNumber(newFirstWithheld);
     }
 
-    /** Whether a message must not be seen yet, because it or what put it there is not durable. */
+    /** Whether a message is invisible because it, or the record that enqueued it, is not durable yet. */
     boolean hides(EntryChunk chunk, int index) {
         return visibility.hides(chunk.position(index), chunk.number(index));
     }
@@ -79,12 +80,12 @@ public final class Turn {
         return limit <= 0;
     }
 
-    /** A message was dealt with. */
+    /** Counts one message against the limit. */
     void use() {
         limit--;
     }
 
-    /** Takes a message off the books if it has expired; whether it has. */
+    /** Expires the message if its time has passed, and returns whether it did. */
     boolean dropIfExpired(EntryChunk chunk, int index) {
         if (!chunk.isExpired(index, nowMs)) {
             return false;
@@ -94,17 +95,17 @@ public final class Turn {
         return true;
     }
 
-    /** Checks a message right before its delivery; a damaged one is reported for quarantine. */
+    /** Verifies a message just before delivery, and reports a corrupt one for quarantine. */
     boolean isDamaged(EntryChunk chunk, int index) {
         return !isIntact.matches(chunk, index);
     }
 
-    /** There is a message that is not durable yet. */
+    /** Records that a message is not durable yet. */
     void noteHidden() {
         isHidden = true;
     }
 
-    /** There is nothing left that anybody may have. */
+    /** Records that no deliverable message is left. */
     void noteExhausted() {
         isExhausted = true;
     }
@@ -113,12 +114,12 @@ public final class Turn {
         return isExhausted;
     }
 
-    /** There is more to look at. */
+    /** Records that a scan stopped early. */
     void noteUnfinished() {
         isUnfinished = true;
     }
 
-    /** What the turn came to when nobody takes more. */
+    /** The result of the turn once no consumer accepts more. */
     DispatchResult result() {
         if (isUnfinished) {
             return DispatchResult.LIMIT;

@@ -1,6 +1,6 @@
 package io.epona.broker.queue;
 
-/** Which messages consumers must not see yet, because they or what put them into their queue is not durable. */
+/** Hides messages from consumers while they, or the records that enqueued them, are not durable. */
 final class Visibility {
     private long durablePosition;
     private long firstWithheld;

@@ -3,23 +3,24 @@ package io.epona.broker.queue;
 import java.util.ArrayDeque;
 
 /**
- * Which messages of a queue are not to be seen yet although they are durable: those of transactions whose ends are not,
- * and all while it is not durable that a client was given up which had some of them.
+ * Messages of a queue that are durable but must not be delivered yet: those of a transaction whose commit record is not
+ * durable, and all of them until the record that abandons a client holding some of them is durable.
  *
- * <p>Otherwise: 1. Another client gets one of these. 2. The broker crashes, and does not know after its restart that the
- * first was given up. 3. The first returns, is believed, and consumes the message. 4. The other finds it gone, is believed as
- * well, and commits what it made of it.
+ * <p>Without the second rule: 1. Another client receives one of these messages. 2. The broker crashes, and after the
+ * restart does not know that the first client was abandoned. 3. The first client resumes, its claim is accepted, and it
+ * consumes the message. 4. The other client finds the message gone, its claim is accepted too, and it commits its own
+ * results.
  */
 final class Withheld {
-    /** The number of a message that there will never be. */
+    /** Greater than any message number. */
     static final long NONE = Long.MAX_VALUE;
 
-    /** Of a later one, number and position are higher. Null as long as there is none: most queues never have any. */
+    /** Ascending by number and position. Null while empty, as it always is for most queues. */
     private ArrayDeque<Run> runs;
 
     private record Run(long firstNumber, long position) {}
 
-    /** @param former null for nothing */
+    /** @param former null if nothing has been withheld yet */
     static Withheld plus(Withheld former, long firstNumber, long position) {
         Withheld withheld = former == null ? new Withheld() : former;
         withheld.add(firstNumber, position);
@@ -27,21 +28,21 @@ final class Withheld {
     }
 
     /**
-     * Messages from a number on must not be seen before the record at a position is durable, which is not before those
-     * of former calls.
+     * Withholds the messages from a number on until the record at a position is durable. Positions must not decrease
+     * between calls.
      */
     private void add(long firstNumber, long position) {
         if (runs == null) {
             runs = new ArrayDeque<>(1);
         }
-        assert runs.isEmpty() || runs.peekLast().position() <= position : "positions must grow";
+        assert runs.isEmpty() || runs.peekLast().position() <= position : "positions must not decrease";
         while (!runs.isEmpty() && runs.peekLast().firstNumber() >= firstNumber) {
             runs.removeLast();
         }
         runs.addLast(new Run(firstNumber, position));
     }
 
-    /** The first number that must not be seen, {@link #NONE} if all may be. */
+    /** The first withheld message number, or {@link #NONE}. */
     long firstNumber(long durablePosition) {
         if (runs == null) {
             return NONE;

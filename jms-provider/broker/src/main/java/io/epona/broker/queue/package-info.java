@@ -1,6 +1,6 @@
 /**
- * Queues of messages, each of a JMS queue or of a subscription, and those who consume from them. Entry type:
- * {@link io.epona.broker.queue.MessageQueue}. Confined to the broker's event loop; knows nothing of the journal, the wire
- * or the clients.
+ * The in-memory state of each JMS queue and subscription, and dispatch to its consumers. Start at {@link
+ * io.epona.broker.queue.MessageQueue}. Confined to the broker's event loop, and independent of the journal, the wire
+ * protocol and the clients.
  */
 package io.epona.broker.queue;
