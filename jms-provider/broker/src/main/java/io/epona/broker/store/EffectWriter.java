@@ -1,21 +1,7 @@
 package io.epona.broker.store;
 
-import io.epona.broker.effects.ConsumersAttachedEncoder;
-import io.epona.broker.effects.ConsumersDetachedEncoder;
-import io.epona.broker.effects.DestinationCreatedEncoder;
-import io.epona.broker.effects.DestinationDeletedEncoder;
-import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessageHeaderEncoder;
-import io.epona.broker.effects.MessagesIndexedEncoder;
-import io.epona.broker.effects.MessagesRemovedEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.effects.ProducerAdvancedEncoder;
-import io.epona.broker.effects.ProducerForgottenEncoder;
-import io.epona.broker.effects.PropertiesSetEncoder;
-import io.epona.broker.effects.SequenceRejectedEncoder;
-import io.epona.broker.effects.SubscriptionCreatedEncoder;
-import io.epona.broker.effects.SubscriptionDeletedEncoder;
-import io.epona.broker.effects.TransactionCommittedEncoder;
 import io.epona.broker.queue.EntryChunk;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
@@ -24,7 +10,6 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -41,19 +26,11 @@ public final class EffectWriter {
     private VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MessageEffects messages = new MessageEffects(this);
-    private final MessagesIndexedEncoder messagesIndexed = new MessagesIndexedEncoder();
+    private final QueueEffects queues = new QueueEffects(this);
+    private final ProducerEffects producers = new ProducerEffects(this);
+    private final DestinationEffects destinations = new DestinationEffects(this);
     private final PackedEntries packed = new PackedEntries();
     private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
-    private final ProducerAdvancedEncoder producerAdvanced = new ProducerAdvancedEncoder();
-    private final MessagesRemovedEncoder messagesRemoved = new MessagesRemovedEncoder();
-    private final TransactionCommittedEncoder transactionCommitted = new TransactionCommittedEncoder();
-    private final SequenceRejectedEncoder sequenceRejected = new SequenceRejectedEncoder();
-    private final ProducerForgottenEncoder producerForgotten = new ProducerForgottenEncoder();
-    private final ConsumersAttachedEncoder consumersAttached = new ConsumersAttachedEncoder();
-    private final ConsumersDetachedEncoder consumersDetached = new ConsumersDetachedEncoder();
-    private final DestinationCreatedEncoder destinationCreated = new DestinationCreatedEncoder();
-    private final SubscriptionCreatedEncoder subscriptionCreated = new SubscriptionCreatedEncoder();
-    private final SubscriptionDeletedEncoder subscriptionDeleted = new SubscriptionDeletedEncoder();
 
     private final Durability usualLevel;
     private EffectTerms terms;
@@ -171,74 +148,38 @@ public final class EffectWriter {
     public void messagesRemoved(int queue, LongArrayList numbers, boolean endsGroup) {
         for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
             int count = Math.min(MAX_NUMBERS, numbers.size() - start);
-            int length = HEADER
-                    + MessagesRemovedEncoder.BLOCK_LENGTH
-                    + MessagesRemovedEncoder.NumbersEncoder.HEADER_SIZE
-                    + count * MessagesRemovedEncoder.NumbersEncoder.sbeBlockLength();
-            MutableDirectBuffer buffer = claim(MessagesRemovedEncoder.TEMPLATE_ID, length);
-            messagesRemoved
-                    .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                    .queue(queue);
-            MessagesRemovedEncoder.NumbersEncoder group = messagesRemoved.numbersCount(count);
-            for (int i = start; i < start + count; i++) {
-                group.next().number(numbers.getLong(i));
-            }
+            queues.messagesRemoved(queue, numbers, start, count);
             commit(endsGroup && start + count == numbers.size());
         }
     }
 
     /** Ends the group of a transaction. */
     public void transactionCommitted(long producerId, long sequence) {
-        MutableDirectBuffer buffer =
-                claim(TransactionCommittedEncoder.TEMPLATE_ID, HEADER + TransactionCommittedEncoder.BLOCK_LENGTH);
-        transactionCommitted
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .producerId(producerId)
-                .sequence(sequence);
+        producers.transactionCommitted(producerId, sequence);
         commit(true);
     }
 
     /** A send or commit was refused for good. */
     public void sequenceRejected(long producerId, long sequence, ErrorCode code) {
-        MutableDirectBuffer buffer =
-                claim(SequenceRejectedEncoder.TEMPLATE_ID, HEADER + SequenceRejectedEncoder.BLOCK_LENGTH);
-        sequenceRejected
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .producerId(producerId)
-                .sequence(sequence)
-                .code(code.number());
+        producers.sequenceRejected(producerId, sequence, code);
         commitAlone();
     }
 
     /** A producer ended in good order. */
     public void producerForgotten(long producerId) {
-        MutableDirectBuffer buffer =
-                claim(ProducerForgottenEncoder.TEMPLATE_ID, HEADER + ProducerForgottenEncoder.BLOCK_LENGTH);
-        producerForgotten.wrapAndApplyHeader(buffer, sink.claimOffset(), header).producerId(producerId);
+        producers.forgotten(producerId);
         commitAlone();
     }
 
     /** A connection has begun to consume from a queue. */
     public void consumersAttached(ConnectionId connection, int queue) {
-        MutableDirectBuffer buffer =
-                claim(ConsumersAttachedEncoder.TEMPLATE_ID, HEADER + ConsumersAttachedEncoder.BLOCK_LENGTH);
-        consumersAttached
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .connectionIdHigh(connection.high())
-                .connectionIdLow(connection.low())
-                .queue(queue);
+        queues.consumersAttached(connection, queue);
         commitAlone();
     }
 
     /** A connection no longer consumes from a queue. */
     public void consumersDetached(ConnectionId connection, int queue) {
-        MutableDirectBuffer buffer =
-                claim(ConsumersDetachedEncoder.TEMPLATE_ID, HEADER + ConsumersDetachedEncoder.BLOCK_LENGTH);
-        consumersDetached
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .connectionIdHigh(connection.high())
-                .connectionIdLow(connection.low())
-                .queue(queue);
+        queues.consumersDetached(connection, queue);
         commitAlone();
     }
 
@@ -273,12 +214,7 @@ public final class EffectWriter {
 
     /** How far a producer got. */
     public void producerAdvanced(long producerId, long sequence) {
-        MutableDirectBuffer buffer =
-                claim(ProducerAdvancedEncoder.TEMPLATE_ID, HEADER + ProducerAdvancedEncoder.BLOCK_LENGTH);
-        producerAdvanced
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .producerId(producerId)
-                .sequence(sequence);
+        producers.advanced(producerId, sequence);
         commitAlone();
     }
 
@@ -288,33 +224,13 @@ public final class EffectWriter {
         if (packed.count() == 0) {
             return;
         }
-        int length = HEADER
-                + MessagesIndexedEncoder.BLOCK_LENGTH
-                + MessagesIndexedEncoder.entriesHeaderLength()
-                + packed.length();
-        MutableDirectBuffer buffer = claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
-        messagesIndexed
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .queue(queue)
-                .priority((short) priority)
-                .count(packed.count())
-                .putEntries(packed.bytes(), 0, packed.length());
+        queues.messagesIndexed(queue, priority, packed);
         commitAlone();
     }
 
     /** A queue or topic exists. */
     public void destinationCreated(int destination, boolean isQueue, String name) {
-        byte[] encodedName = name.getBytes(StandardCharsets.UTF_8);
-        int length = HEADER
-                + DestinationCreatedEncoder.BLOCK_LENGTH
-                + DestinationCreatedEncoder.nameHeaderLength()
-                + encodedName.length;
-        MutableDirectBuffer buffer = claim(DestinationCreatedEncoder.TEMPLATE_ID, length);
-        destinationCreated
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .destination(destination)
-                .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
-                .putName(encodedName, 0, encodedName.length);
+        destinations.created(destination, isQueue, name);
         commitAlone();
     }
 
@@ -329,70 +245,26 @@ public final class EffectWriter {
 
     /** A durable subscription exists. */
     public void subscriptionCreated(SubscriptionFields fields) {
-        byte[] encodedClientId = fields.clientId().getBytes(StandardCharsets.UTF_8);
-        byte[] encodedName = fields.name().getBytes(StandardCharsets.UTF_8);
-        byte[] encodedSelector = fields.selector().getBytes(StandardCharsets.UTF_8);
-        int length = HEADER
-                + SubscriptionCreatedEncoder.BLOCK_LENGTH
-                + SubscriptionCreatedEncoder.clientIdHeaderLength()
-                + encodedClientId.length
-                + SubscriptionCreatedEncoder.nameHeaderLength()
-                + encodedName.length
-                + SubscriptionCreatedEncoder.selectorHeaderLength()
-                + encodedSelector.length;
-        MutableDirectBuffer buffer = claim(SubscriptionCreatedEncoder.TEMPLATE_ID, length);
-        subscriptionCreated
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .queue(fields.queue())
-                .topic(fields.topic())
-                .shared((short) (fields.isShared() ? 1 : 0))
-                .noLocal((short) (fields.isNoLocal() ? 1 : 0))
-                .putClientId(encodedClientId, 0, encodedClientId.length)
-                .putName(encodedName, 0, encodedName.length)
-                .putSelector(encodedSelector, 0, encodedSelector.length);
+        destinations.subscriptionCreated(fields);
         commitAlone();
     }
 
     /** A durable subscription exists no longer. */
     public void subscriptionDeleted(int queue) {
-        MutableDirectBuffer buffer =
-                claim(SubscriptionDeletedEncoder.TEMPLATE_ID, HEADER + SubscriptionDeletedEncoder.BLOCK_LENGTH);
-        subscriptionDeleted
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .queue(queue);
+        destinations.subscriptionDeleted(queue);
         commitAlone();
     }
 
     /** A queue or topic exists no longer. */
     public void destinationDeleted(int destination) {
-        MutableDirectBuffer buffer =
-                claim(DestinationDeletedEncoder.TEMPLATE_ID, HEADER + DestinationDeletedEncoder.BLOCK_LENGTH);
-        new DestinationDeletedEncoder()
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .destination(destination);
+        destinations.deleted(destination);
         commitAlone();
     }
 
     /** A queue or topic has these properties and no others. */
     public void propertiesSet(int destination, Map<String, String> values) {
-        PropertiesSetEncoder.PropertiesEncoder group = new PropertiesSetEncoder()
-                .wrapAndApplyHeader(
-                        claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)), sink.claimOffset(), header)
-                .destination(destination)
-                .propertiesCount(values.size());
-        values.forEach((key, value) -> group.next().key(key).value(value));
+        destinations.propertiesSet(destination, values);
         commitAlone();
-    }
-
-    private static int propertiesLength(Map<String, String> values) {
-        int length = HEADER + PropertiesSetEncoder.BLOCK_LENGTH + PropertiesSetEncoder.PropertiesEncoder.HEADER_SIZE;
-        for (Map.Entry<String, String> each : values.entrySet()) {
-            length += PropertiesSetEncoder.PropertiesEncoder.keyHeaderLength()
-                    + PropertiesSetEncoder.PropertiesEncoder.valueHeaderLength()
-                    + each.getKey().getBytes(StandardCharsets.UTF_8).length
-                    + each.getValue().getBytes(StandardCharsets.UTF_8).length;
-        }
-        return length;
     }
 
     /** Position of the last effect; what follows from it may be told once that is durable. -1 if there is none yet. */

@@ -1,0 +1,74 @@
+package io.epona.broker.store;
+
+import io.epona.broker.effects.ConsumersAttachedEncoder;
+import io.epona.broker.effects.ConsumersDetachedEncoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.MessagesIndexedEncoder;
+import io.epona.broker.effects.MessagesRemovedEncoder;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes the effects on a queue's entries and consumers; the {@link EffectWriter} commits them. */
+final class QueueEffects {
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    private final EffectWriter effects;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final MessagesRemovedEncoder messagesRemoved = new MessagesRemovedEncoder();
+    private final MessagesIndexedEncoder messagesIndexed = new MessagesIndexedEncoder();
+    private final ConsumersAttachedEncoder consumersAttached = new ConsumersAttachedEncoder();
+    private final ConsumersDetachedEncoder consumersDetached = new ConsumersDetachedEncoder();
+
+    QueueEffects(EffectWriter effects) {
+        this.effects = effects;
+    }
+
+    void messagesRemoved(int queue, LongArrayList numbers, int start, int count) {
+        int length = HEADER
+                + MessagesRemovedEncoder.BLOCK_LENGTH
+                + MessagesRemovedEncoder.NumbersEncoder.HEADER_SIZE
+                + count * MessagesRemovedEncoder.NumbersEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = effects.claim(MessagesRemovedEncoder.TEMPLATE_ID, length);
+        messagesRemoved
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .queue(queue);
+        MessagesRemovedEncoder.NumbersEncoder group = messagesRemoved.numbersCount(count);
+        for (int i = start; i < start + count; i++) {
+            group.next().number(numbers.getLong(i));
+        }
+    }
+
+    void messagesIndexed(int queue, int priority, PackedEntries packed) {
+        int length = HEADER
+                + MessagesIndexedEncoder.BLOCK_LENGTH
+                + MessagesIndexedEncoder.entriesHeaderLength()
+                + packed.length();
+        MutableDirectBuffer buffer = effects.claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
+        messagesIndexed
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .queue(queue)
+                .priority((short) priority)
+                .count(packed.count())
+                .putEntries(packed.bytes(), 0, packed.length());
+    }
+
+    void consumersAttached(ConnectionId connection, int queue) {
+        MutableDirectBuffer buffer =
+                effects.claim(ConsumersAttachedEncoder.TEMPLATE_ID, HEADER + ConsumersAttachedEncoder.BLOCK_LENGTH);
+        consumersAttached
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .connectionIdHigh(connection.high())
+                .connectionIdLow(connection.low())
+                .queue(queue);
+    }
+
+    void consumersDetached(ConnectionId connection, int queue) {
+        MutableDirectBuffer buffer =
+                effects.claim(ConsumersDetachedEncoder.TEMPLATE_ID, HEADER + ConsumersDetachedEncoder.BLOCK_LENGTH);
+        consumersDetached
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .connectionIdHigh(connection.high())
+                .connectionIdLow(connection.low())
+                .queue(queue);
+    }
+}
