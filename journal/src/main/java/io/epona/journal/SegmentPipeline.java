@@ -11,9 +11,6 @@ import io.epona.journal.timing.Scheduling;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -35,11 +32,6 @@ final class SegmentPipeline {
     private static final int BIG_BATCH_LENGTH = 128 * 1024;
 
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /**
-     * Finished segments that may wait for their sync: with more, the next sync that a client waits for would take
-     * longer.
-     */
-    private static final int RETIRING_LIMIT = 2;
 
     /** In place of the newest segment's base when its header is durable: no position is higher. */
     private static final long SETTLED = Long.MAX_VALUE;
@@ -52,8 +44,7 @@ final class SegmentPipeline {
     private final SegmentReserve reserve;
     private final SegmentDrops drops;
     private final NextSegment next;
-    /** Finished segments that are not synced, oldest first. */
-    private final ConcurrentLinkedDeque<Retired> retiring = new ConcurrentLinkedDeque<>();
+    private final BackgroundSyncs syncs;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
@@ -69,8 +60,6 @@ final class SegmentPipeline {
     /** Base of the newest segment while its header may not be durable. */
     private volatile long unsettledBase = SETTLED;
 
-    private volatile Settling settling = Settling.NONE;
-
     // Thread
     private final ArrayDeque<WaitingTask> waiting = new ArrayDeque<>();
 
@@ -82,19 +71,13 @@ final class SegmentPipeline {
 
     private record WaitingTask(long position, Runnable task) {}
 
-    /** The newest segment, to be synced for the sake of its header. */
-    private record Settling(DiskFile file, CompletableFuture<Void> done) {
-        private static final Settling NONE = new Settling(null, CompletableFuture.completedFuture(null));
-    }
-
-    private record Retired(DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
-
     /** @param log as recovery has left it, which is synced */
     SegmentPipeline(Disk disk, JournalConfig config, RecoveredLog log, Scheduling scheduling) {
         this.disk = disk;
         this.scheduling = scheduling;
         syncedPosition = log.endPosition();
         syncedGroupsPosition = syncedPosition;
+        syncs = new BackgroundSyncs(disk, scheduling, this::poll);
         pool = new SparePool(log.spares());
         reserve = new SegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
         next = new NextSegment(disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
@@ -268,16 +251,9 @@ final class SegmentPipeline {
             LOGGER.error("pipeline has failed: directory={}", disk, e);
         } finally {
             hasEnded = true;
-            endRetiring();
+            syncs.failAll();
             next.end();
         }
-    }
-
-    /** Fails the syncs that will not be done any more, since the writer may wait for them. */
-    private void endRetiring() {
-        IOException ended = new IOException("pipeline has ended");
-        retiring.forEach(retired -> retired.done.completeExceptionally(ended));
-        settling.done.completeExceptionally(ended);
     }
 
     private void runTask(long waitNs) throws InterruptedException {
@@ -345,10 +321,10 @@ final class SegmentPipeline {
      * Writer: has this thread force the header of the newest segment, since what is written behind it needs no sync.
      */
     void settle(DiskFile file) {
-        settling = new Settling(file, new CompletableFuture<>());
+        syncs.addHeader(file);
         tasks.addFirst(this::settleNewest);
         if (hasEnded) {
-            endRetiring();
+            syncs.failAll();
         }
     }
 
@@ -357,20 +333,12 @@ final class SegmentPipeline {
      * next segment be prepared, which follows at once, before the writer needs it.
      */
     private void settleNewest() {
-        Settling current = settling;
-        if (current.done.isDone()) {
-            return;
-        }
-        try {
-            current.file.force();
-            current.done.complete(null);
-            onSettled();
-            prepareNext();
-        } catch (IOException e) {
-            // A force is never tried again: whoever asks for a sync or another segment is told.
-            current.done.completeExceptionally(e);
-            next.refuse(e);
-        }
+        syncs.syncHeader(this::onHeaderSynced, next::refuse);
+    }
+
+    private void onHeaderSynced() {
+        onSettled();
+        prepareNext();
     }
 
     /**
@@ -380,18 +348,10 @@ final class SegmentPipeline {
      * @param groupsPosition as for {@link #onSynced}
      */
     void retire(DiskFile file, long endPosition, long groupsPosition) throws IOException {
-        try {
-            while (retiring.size() >= RETIRING_LIMIT) {
-                awaitOldest();
-            }
-        } catch (IOException e) {
-            file.close();
-            throw e;
-        }
-        retiring.add(new Retired(file, endPosition, groupsPosition, new CompletableFuture<>()));
+        syncs.addFinished(file, endPosition, groupsPosition);
         tasks.addFirst(this::syncOldest);
         if (hasEnded) {
-            endRetiring();
+            syncs.failAll();
         }
     }
 
@@ -402,54 +362,17 @@ final class SegmentPipeline {
      */
     private void syncOldest() {
         settleNewest();
-        Retired retired = retiring.peek();
-        if (retired == null || retired.done.isDone()) {
-            // The sync has failed, and so has the journal: a force is never tried again.
-            return;
-        }
-        try {
-            retired.file.force();
-            retired.file.close();
-            advanceSynced(retired.endPosition, retired.groupsPosition);
-            retiring.remove();
-            retired.done.complete(null);
-        } catch (IOException e) {
-            // The segment stays the oldest one, so that none behind it counts as synced.
-            retired.done.completeExceptionally(e);
-        }
+        syncs.syncOldest(this::advanceSynced);
     }
 
     /** Whether something is being synced that a sync of the newest segment has to wait for. */
     boolean isRetiring() {
-        return !retiring.isEmpty() || !settling.done.isDone();
+        return syncs.isPending();
     }
 
     /** Waits until what was retired has been synced, and what was to be settled. */
     void awaitRetired() throws IOException {
-        while (!retiring.isEmpty()) {
-            awaitOldest();
-        }
-        await(settling.done);
-    }
-
-    private void awaitOldest() throws IOException {
-        Retired oldest = retiring.peek();
-        if (oldest != null) {
-            await(oldest.done);
-        }
-    }
-
-    private void await(CompletableFuture<Void> done) throws IOException {
-        while (!scheduling.isThreaded() && !done.isDone()) {
-            poll();
-        }
-        try {
-            done.get();
-        } catch (ExecutionException e) {
-            throw new IOException("cannot sync a segment: directory=" + disk, e.getCause());
-        } catch (InterruptedException e) {
-            throw new IOException("interrupted while a segment was synced: directory=" + disk, e);
-        }
+        syncs.awaitAll();
     }
 
     /** Does what may still be done, and waits for the thread to end. Spares stay for the next start. */

@@ -1,0 +1,141 @@
+package io.epona.journal;
+
+import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.DiskFile;
+import io.epona.journal.timing.Scheduling;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/**
+ * The fsyncs that the writer has delegated to the {@link SegmentPipeline} thread: finished segments, and the header of
+ * the newest segment.
+ *
+ * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
+ */
+final class BackgroundSyncs {
+    /**
+     * Finished segments that may wait for their sync: with more, the next sync that a client waits for would take
+     * longer.
+     */
+    private static final int RETIRING_LIMIT = 2;
+
+    private final Disk disk;
+    private final Scheduling scheduling;
+    private final Runnable poll;
+    /** Finished segments that are not synced, oldest first. */
+    private final ConcurrentLinkedDeque<Retired> retiring = new ConcurrentLinkedDeque<>();
+
+    private volatile Settling settling = Settling.NONE;
+
+    /** The newest segment, to be synced for the sake of its header. */
+    private record Settling(DiskFile file, CompletableFuture<Void> done) {
+        private static final Settling NONE = new Settling(null, CompletableFuture.completedFuture(null));
+    }
+
+    private record Retired(DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
+
+    /** Receives the positions up to which a finished segment was synced. */
+    @FunctionalInterface
+    interface SyncListener {
+        void accept(long endPosition, long groupsPosition);
+    }
+
+    /** @param poll runs one step of the pipeline if it has no thread */
+    BackgroundSyncs(Disk disk, Scheduling scheduling, Runnable poll) {
+        this.disk = disk;
+        this.scheduling = scheduling;
+        this.poll = poll;
+    }
+
+    void addHeader(DiskFile file) {
+        settling = new Settling(file, new CompletableFuture<>());
+    }
+
+    /** Blocks while too many segments await their fsync. Closes the file if the wait fails. */
+    void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
+        try {
+            while (retiring.size() >= RETIRING_LIMIT) {
+                awaitOldest();
+            }
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+        retiring.add(new Retired(file, endPosition, groupsPosition, new CompletableFuture<>()));
+    }
+
+    void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
+        Settling current = settling;
+        if (current.done.isDone()) {
+            return;
+        }
+        try {
+            current.file.force();
+            current.done.complete(null);
+            onSynced.run();
+        } catch (IOException e) {
+            // A force is never tried again: whoever asks for a sync or another segment is told.
+            current.done.completeExceptionally(e);
+            onFailure.accept(e);
+        }
+    }
+
+    void syncOldest(SyncListener onSynced) {
+        Retired retired = retiring.peek();
+        if (retired == null || retired.done.isDone()) {
+            // The sync has failed, and so has the journal: a force is never tried again.
+            return;
+        }
+        try {
+            retired.file.force();
+            retired.file.close();
+            onSynced.accept(retired.endPosition, retired.groupsPosition);
+            retiring.remove();
+            retired.done.complete(null);
+        } catch (IOException e) {
+            // The segment stays the oldest one, so that none behind it counts as synced.
+            retired.done.completeExceptionally(e);
+        }
+    }
+
+    /** Fails the syncs that will not be done any more, since the writer may wait for them. */
+    void failAll() {
+        IOException ended = new IOException("pipeline has ended");
+        retiring.forEach(retired -> retired.done.completeExceptionally(ended));
+        settling.done.completeExceptionally(ended);
+    }
+
+    boolean isPending() {
+        return !retiring.isEmpty() || !settling.done.isDone();
+    }
+
+    void awaitAll() throws IOException {
+        while (!retiring.isEmpty()) {
+            awaitOldest();
+        }
+        await(settling.done);
+    }
+
+    private void awaitOldest() throws IOException {
+        Retired oldest = retiring.peek();
+        if (oldest != null) {
+            await(oldest.done);
+        }
+    }
+
+    private void await(CompletableFuture<Void> done) throws IOException {
+        while (!scheduling.isThreaded() && !done.isDone()) {
+            poll.run();
+        }
+        try {
+            done.get();
+        } catch (ExecutionException e) {
+            throw new IOException("cannot sync a segment: directory=" + disk, e.getCause());
+        } catch (InterruptedException e) {
+            throw new IOException("interrupted while a segment was synced: directory=" + disk, e);
+        }
+    }
+}
