@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A piece of an index file: entries in the order of their keys, in blocks, with the first key of each block in front. An entry is a
- * key and, below it, the offset of a record in the segment, in units of 8 bytes. Files of long segments have several tables.
- *
+ * One table of an index file: entries sorted by key, in blocks, preceded by the first key of each block. An entry has
+ * the key in its high half and the record's offset in the segment, in units of 8 bytes, in its low half. The index of a
+ * large segment has several tables.
  * <pre>
- *  0  magic (8)         40  last number (8)        64  properties, with commas between them
+ *  0  magic (8)         40  last number (8)        64  properties, comma-separated
  *  8  crc (4)           48  number of blocks (4)    ..  first keys (4 each)
  * 12  head length (4)   52  whether another         ..  blocks of 4096 bytes: crc (4), count (4), entries (8 each)
  * 16  journal id (8)        table follows (4)
@@ -25,10 +25,10 @@ import java.util.zip.CRC32C;
  * 32  end (8)
  * </pre>
  *
- * @param offset where in the file it begins
- * @param recordsEnd up to which position records have entries
- * @param lastNumber the highest number of a message that was added up to there, in the last table
- * @param properties for which the index was made
+ * @param offset the table's offset in the file
+ * @param recordsEnd the log position up to which records are indexed
+ * @param lastNumber the highest message number added up to that position; set only in the last table
+ * @param properties the indexed message properties
  */
 record IndexTable(
         long offset,
@@ -55,7 +55,7 @@ record IndexTable(
     private static final int UNIT_SHIFT = 3;
     private static final long UNSIGNED = 0xFFFF_FFFFL;
 
-    /** Most heads are not longer. */
+    /** Most table headers fit in one read of this size. */
     private static final int FIRST_READ = 8 * 1024;
 
     private static final int MAX_HEAD_LENGTH = 64 * 1024 * 1024;
@@ -65,9 +65,9 @@ record IndexTable(
     }
 
     /**
-     * Writes sorted entries.
+     * Encodes sorted entries.
      *
-     * @param lastNumber if this is the last table, else negative
+     * @param lastNumber the highest message number if this is the last table, otherwise negative
      */
     static ByteBuffer encode(
             SegmentRecords records, List<String> properties, long lastNumber, long[] entries, int count) {
@@ -115,10 +115,10 @@ record IndexTable(
     }
 
     /**
-     * Reads the head of a table.
+     * Reads the header of a table.
      *
-     * @param segment that it must be of; null if that was checked before
-     * @throws IOException also if it is damaged, or of another segment
+     * @param segment the segment that the table must belong to; null if that was already checked
+     * @throws IOException also if the table is damaged or belongs to another segment
      */
     static IndexTable read(DiskFile file, long offset, SegmentRecords segment) throws IOException {
         ByteBuffer head = allocate(FIRST_READ);
@@ -128,7 +128,7 @@ record IndexTable(
                 || head.getLong(0) != MAGIC
                 || headLength < TEXT_OFFSET
                 || headLength > MAX_HEAD_LENGTH) {
-            throw new IOException("no index: offset=" + offset);
+            throw new IOException("not an index table: offset=" + offset);
         }
         if (headLength > FIRST_READ) {
             head = allocate(headLength);
@@ -139,7 +139,7 @@ record IndexTable(
         if (length < headLength || head.getInt(CRC_OFFSET) != checksum(head, LENGTH_OFFSET, headLength)) {
             throw new IOException("index is damaged: offset=" + offset);
         } else if (segment != null && !isOf(segment, head)) {
-            throw new IOException("index is of another segment: offset=" + offset);
+            throw new IOException("index belongs to another segment: offset=" + offset);
         }
         int[] firstKeys = new int[blocks];
         for (int i = 0; i < blocks; i++) {
@@ -164,17 +164,17 @@ record IndexTable(
                 && head.getLong(CREATED_OFFSET) == segment.createdMs();
     }
 
-    /** Where the next table begins. */
+    /** The file offset of the next table. */
     long end() {
         return offset + headLength + (long) firstKeys.length * BLOCK_LENGTH;
     }
 
-    /** In how many blocks entries with a key may be. */
+    /** The number of blocks that may contain entries with a key. */
     int blocksOf(int key) {
         return lastBlock(key) - firstBlock(key) + 1;
     }
 
-    /** The last block that begins before the key: behind others, entries with the key may begin there. */
+    /** The last block whose first key is lower: entries with the key may start in the middle of it. */
     private int firstBlock(int key) {
         int found = Arrays.binarySearch(firstKeys, key);
         int block = found < 0 ? -found - 1 : found;
@@ -203,7 +203,7 @@ record IndexTable(
         ByteBuffer blocks = allocate(count * BLOCK_LENGTH);
         int length = file.read(offset + headLength + (long) first * BLOCK_LENGTH, blocks);
         if (length < blocks.capacity()) {
-            throw new IOException("index ends early: offset=" + offset);
+            throw new IOException("index is truncated: offset=" + offset);
         }
         for (int start = 0; start < length; start += BLOCK_LENGTH) {
             if (blocks.getInt(start) != checksum(blocks, start + Integer.BYTES, start + BLOCK_LENGTH)) {

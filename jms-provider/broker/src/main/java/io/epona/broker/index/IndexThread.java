@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All that takes long with the files of indexes: a thread that is there while it has something to do. */
+/** Runs the slow operations on index files in a background thread, which exits when idle. */
 final class IndexThread implements Closeable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IndexThread.class);
     private static final long IDLE_S = 5;
@@ -38,7 +38,7 @@ final class IndexThread implements Closeable {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** The loop may still come with tasks after the end. */
+    /** The event loop may still submit tasks after shutdown. */
     private void execute(Runnable task) {
         if (!executor.isShutdown()) {
             executor.execute(task);
@@ -46,10 +46,10 @@ final class IndexThread implements Closeable {
     }
 
     /**
-     * Finds out which indexes there are, and deletes those that belong to nothing.
+     * Lists the existing indexes, and deletes those without a segment.
      *
-     * @param segments all that have ended
-     * @param onDone is given the properties that each was made for, by its segment; on this thread
+     * @param segments all finished segments
+     * @param onDone receives the indexed properties of each segment, on the index thread
      */
     void survey(List<SegmentRecords> segments, Consumer<Map<JournalSegment, List<String>>> onDone) {
         execute(() -> {
@@ -67,9 +67,9 @@ final class IndexThread implements Closeable {
                 }
                 deleteAll(files);
                 if (last != null) {
-                    // As after a time as a standby, which writes over segments and keeps no indexes.
+                    // Happens after running as a standby, which overwrites segments and maintains no indexes.
                     LOGGER.info(
-                            "indexes are made again: directory={} count={} cause={}",
+                            "rebuilding indexes: directory={} count={} cause={}",
                             disk,
                             unusableCount,
                             last.toString());
@@ -97,7 +97,7 @@ final class IndexThread implements Closeable {
                 deleteAll(segmentFiles.stream().map(SegmentIndex::fileName).toList()));
     }
 
-    /** Deletes the index of a segment. Blocks; this is closed. */
+    /** Deletes the index of a segment on the calling thread, after {@link #close}. Blocks. */
     void deleteNow(String segmentFile) {
         deleteAll(List.of(SegmentIndex.fileName(segmentFile)));
     }
@@ -107,16 +107,16 @@ final class IndexThread implements Closeable {
             try {
                 disk.delete(file);
             } catch (IOException e) {
-                // What is left is deleted at the next start.
+                // Leftover files are deleted at the next startup.
                 LOGGER.info("index cannot be deleted: directory={} file={} cause={}", disk, file, e.toString());
             }
         }
     }
 
     /**
-     * Makes the index of a segment.
+     * Builds the index of a segment.
      *
-     * @param onDone is told whether it is there; on this thread
+     * @param onDone receives whether that succeeded, on the index thread
      */
     void write(SegmentRecords segment, List<String> properties, Consumer<Boolean> onDone) {
         execute(() -> {
@@ -125,7 +125,7 @@ final class IndexThread implements Closeable {
                 IndexWriter.write(disk, segment, properties);
                 isThere = true;
             } catch (IOException e) {
-                // Mostly the segment was dropped. Without an index it is read.
+                // Usually the segment was dropped. Without an index, readers scan the segment.
                 LOGGER.info(
                         "segment has no index: directory={} segment={} cause={}",
                         disk,

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes indexes of segments, on a thread that has nothing else to do. It takes an eighth of a processor at most, since others need
- * that more. What it writes is not synced: one that a crash has damaged is made again.
+ * Builds the index of a segment on a dedicated thread, throttled to an eighth of a CPU. The file is not synced: an
+ * index damaged by a crash is rebuilt.
  */
 final class IndexWriter {
-    /** They take a mebibyte of memory, and less than ten milliseconds to sort. */
+    /** A full table takes 1 MiB of memory and less than 10 ms to sort. */
     private static final int ENTRIES_PER_TABLE = 128 * 1024;
 
     private static final int RECORDS_PER_LOOK = 64;
@@ -41,9 +41,9 @@ final class IndexWriter {
     }
 
     /**
-     * Writes the index of a segment. Blocks until it is there, or the thread is interrupted.
+     * Writes the index of a segment. Blocks until it is complete or the thread is interrupted.
      *
-     * @throws IOException also if the segment was dropped meanwhile
+     * @throws IOException also if the segment was dropped in the meantime
      */
     static void write(Disk disk, SegmentRecords records, List<String> properties) throws IOException {
         new IndexWriter(disk, records, properties).write();
@@ -92,7 +92,7 @@ final class IndexWriter {
             turnBeganNs = System.nanoTime();
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("index is not needed any more");
+            throw new InterruptedIOException("indexing was interrupted");
         }
     }
 }

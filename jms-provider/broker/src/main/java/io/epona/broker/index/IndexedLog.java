@@ -21,23 +21,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log with the indexes of its segments. Has those made that are missing, one after the other, the newest first, and those
- * deleted whose segments are gone. Where there is none the log is read. The newest segment has an index of its first part, which is
- * made again as it grows, if there are others that somebody keeps. Event loop only.
+ * The log and its segment indexes. Builds missing indexes one at a time, newest first, and deletes those of dropped
+ * segments. A segment without an index is scanned. If older indexed segments are retained, the active segment gets a
+ * partial index, which is rebuilt as it grows. Event loop only.
  */
 public final class IndexedLog implements Closeable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IndexedLog.class);
 
-    /** Most logs that are consumed as they grow drop their segments sooner, and need no index; see {@link Patience} for others. */
+    /**
+     * Most logs that are consumed as they grow drop their segments within this time and need no index; {@link Patience}
+     * handles the others.
+     */
     private static final long PATIENCE_MS = 2_000;
 
-    /** With room for fewer segments an index would take it from messages. */
+    /** With space for fewer segments, an index would take disk space that messages need. */
     private static final int FREE_SEGMENTS = 4;
 
-    /** The newest segment is indexed anew once such a part of one is to be read there. */
+    /** The active segment is reindexed once this fraction of a segment is not covered. */
     private static final int NEW_PARTS = 4;
 
-    /** A log is quiet if it grows by less than such a part of a segment within {@link #PATIENCE_MS}. */
+    /** A log is quiet if it grows by less than this fraction of a segment within {@link #PATIENCE_MS}. */
     private static final int QUIET_PARTS = 64;
 
     private static final long UNKNOWN = -1;
@@ -47,33 +50,36 @@ public final class IndexedLog implements Closeable {
     private final BrokerLoop loop;
     private final Patience patience;
     private final LogPins pins;
-    /** Null as long as no indexes are kept. */
+    /** Null while indexing is disabled. */
     private Disk disk;
 
     private IndexThread thread;
     private LongConsumer onDamage = position -> {};
     private final TreeMap<Long, Made> indexed = new TreeMap<>();
-    /** The bases of segments that have ended, and whose index is missing or was made for other properties. */
+    /** The bases of finished segments whose index is missing or covers other properties. */
     private final TreeSet<Long> missing = new TreeSet<>();
 
     private List<String> properties = List.of();
     private long oldest;
     private long newest = UNKNOWN;
     private long newestEnd;
-    /** The segment that was the newest when the last index of a part was made; null if there is none. */
+    /** The segment that has a partial index, null if there is none. */
     private JournalSegment young;
 
     private long youngEnd;
-    /** Before the log is so long, nothing new is to be indexed. */
+    /** There is nothing new to index before the log reaches this position. */
     private long nextEnd;
 
     private boolean isBusy;
     private boolean isScheduled;
 
-    /** An index that there is, by the base of its segment. */
+    /** An existing index. */
     private record Made(String segmentFile, List<String> properties) {}
 
-    /** @param declared the properties that destinations declare; the same list as long as these do not change */
+    /**
+     * @param declared supplies the properties that destinations declare as indexed; returns the same list until they
+     *     change
+     */
     public IndexedLog(Journal journal, Supplier<List<String>> declared, BrokerLoop loop) {
         this.journal = journal;
         this.declared = declared;
@@ -82,28 +88,27 @@ public final class IndexedLog implements Closeable {
         this.pins = new LogPins(this, loop);
     }
 
-    /** The log itself. */
     public Journal journal() {
         return journal;
     }
 
-    /** From now on tells a listener where walks have met damage. */
+    /** Sets the listener that receives the positions at which scans find damage. */
     public void onDamage(LongConsumer listener) {
         onDamage = listener;
     }
 
-    /** Keeps indexes from now on. Called before the loop runs. */
+    /** Enables indexing. Called before the event loop starts. */
     public void open(Path directory) {
         disk = new DirectoryDisk(directory);
         thread = new IndexThread(disk);
     }
 
-    /** What a selector selects; null if indexes do not help to find that. */
+    /** The index query for a selector, or null if indexes cannot help. */
     public Sought sought(Selector selector) {
         return disk == null ? null : Sought.of(selector, properties);
     }
 
-    /** What readers still need of the log; they walk it through their pins. */
+    /** The pins through which readers retain and scan the log. */
     public LogPins pins() {
         return pins;
     }
@@ -112,7 +117,7 @@ public final class IndexedLog implements Closeable {
         return new LogWalk(journal, this::find, onDamage, position, limit, sought);
     }
 
-    /** Tells which messages a selector may select, without reading them. */
+    /** Creates a filter that rules out messages for a selector without reading them. */
     public Sieve sieve(Selector selector) {
         return new Sieve(this, selector);
     }
@@ -121,7 +126,7 @@ public final class IndexedLog implements Closeable {
         return !indexed.isEmpty();
     }
 
-    /** Null if the segment has to be read. */
+    /** Returns null if the segment has to be scanned. */
     Places find(JournalSegment segment, Sought sought) {
         long base = segment.basePosition();
         boolean isWhole = indexed.containsKey(base);
@@ -132,7 +137,7 @@ public final class IndexedLog implements Closeable {
             Places places = index.find(sought, base);
             return isWhole && places != null ? places.upTo(base + segment.length()) : places;
         } catch (IOException e) {
-            LOGGER.warn("index is made again: segment={} cause={}", segment.file(), e.toString());
+            LOGGER.warn("rebuilding index: segment={} cause={}", segment.file(), e.toString());
             if (isWhole) {
                 indexed.remove(base);
                 missing.add(base);
@@ -148,7 +153,7 @@ public final class IndexedLog implements Closeable {
         return young != null && young.basePosition() == base;
     }
 
-    /** A duty cycle ends; mostly there is nothing to do. */
+    /** Called at the end of each duty cycle; usually there is nothing to do. */
     public void endCycle() {
         boolean isUnchanged = journal.appendPosition() < nextEnd
                 && journal.oldestPosition() == oldest
@@ -186,7 +191,7 @@ public final class IndexedLog implements Closeable {
         schedule();
     }
 
-    /** Segments may have been dropped since. */
+    /** Deletes the indexes of segments that were dropped since the last call. */
     private void forgetDropped() {
         if (journal.oldestPosition() == oldest) {
             return;
@@ -209,12 +214,12 @@ public final class IndexedLog implements Closeable {
         return Math.max(newest, youngEnd) + journal.segmentLength() / NEW_PARTS;
     }
 
-    /** Whether so much of the newest segment has no index that one of its first part is worth it. */
+    /** Whether enough of the active segment is unindexed to justify a partial index. */
     private boolean isYoungDue() {
         return !indexed.isEmpty() && journal.appendPosition() >= youngDueAt();
     }
 
-    /** Segments have ended since the last look. */
+    /** Registers the segments that were finished since the last call. */
     private void addEnded() {
         JournalSegment segment = journal.segment(Math.max(newest, journal.oldestPosition()));
         while (segment.basePosition() + segment.length() < journal.appendPosition()) {
@@ -241,7 +246,7 @@ public final class IndexedLog implements Closeable {
         }
     }
 
-    /** Has those made that are still missing after a while. */
+    /** Schedules the building of the indexes that are still missing after a delay. */
     private void schedule() {
         if (!isBusy && !isScheduled && (!missing.isEmpty() || isYoungDue())) {
             isScheduled = true;
@@ -256,8 +261,9 @@ public final class IndexedLog implements Closeable {
     }
 
     /**
-     * A log that is written without syncs, at the level {@code os} or in a cluster, is synced only as its segments end. A busy one
-     * soon gets there, and a sync would hold it up; the end of a quiet one might wait for its index for ever.
+     * A log that is written without fsync, at durability {@code os} or in a cluster, is synced only when a segment is
+     * finished. A busy log gets there soon, and an fsync would stall it; the tail of a quiet one might never be
+     * indexed.
      */
     private void syncIfQuiet(long formerEnd) {
         if (journal.syncedPosition() < formerEnd
@@ -266,7 +272,7 @@ public final class IndexedLog implements Closeable {
         }
     }
 
-    /** What is not synced a crash could still exchange. */
+    /** Unsynced records are not indexed, because a crash could replace them. */
     private boolean isRipe(long base) {
         return patience.isOver(base) && journal.records(base).end() <= journal.syncedPosition();
     }
@@ -303,7 +309,7 @@ public final class IndexedLog implements Closeable {
                 }));
     }
 
-    /** Has the synced part of the newest segment indexed. */
+    /** Builds a partial index of the synced part of the active segment. */
     private void makeYoung() {
         isBusy = true;
         JournalSegment segment = journal.segment(newest);
@@ -319,13 +325,13 @@ public final class IndexedLog implements Closeable {
                 }));
     }
 
-    /** Ends what is being done. Blocks for a moment. */
+    /** Stops indexing. Blocks briefly. */
     @Override
     public void close() {
         if (thread != null) {
             thread.close();
             if (young != null) {
-                // It would not be that of the whole segment, which the next start looks for.
+                // The next startup expects only indexes of whole segments.
                 thread.deleteNow(young.file());
             }
         }

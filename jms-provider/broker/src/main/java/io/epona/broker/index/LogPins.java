@@ -21,23 +21,23 @@ public final class LogPins {
         this.loop = loop;
     }
 
-    /** One reader's claim on the log, and the only way to walk it. It holds nothing until it is used. */
+    /** One reader's hold on the log, and the only way to scan it. Retains nothing until it is first used. */
     public final class Pin {
         private long position = Long.MAX_VALUE;
         private boolean isRenewed;
         private boolean isLeased = true;
 
         /**
-         * Walks a part of the log, and pins it.
+         * Pins a range of the log and starts a scan of it.
          *
-         * @param sought what is to be found, though other records may come, too; null for all
+         * @param sought the records to find, though the scan may return others too; null for all
          */
         public LogWalk walk(long start, long limit, Sought sought) {
             renew(Math.min(position, start));
             return log.walk(start, limit, sought);
         }
 
-        /** The reader is active, and needs the log from here on. */
+        /** Renews the lease and pins the log from this position on. */
         public void renew(long newPosition) {
             if (position == Long.MAX_VALUE) {
                 held.add(this);
@@ -47,17 +47,16 @@ public final class LogPins {
             isRenewed = true;
         }
 
-        /** It holds until {@link #release}, for a reader that the broker itself drives. */
+        /** Keeps the pin until {@link #release}, for a reader that the broker itself drives. */
         public void keep() {
             isLeased = false;
         }
 
-        /** Whether it ends by itself. */
+        /** Whether the pin expires unless it is renewed. */
         public boolean isLeased() {
             return isLeased;
         }
 
-        /** The reader needs nothing any more. */
         public void release() {
             if (position != Long.MAX_VALUE) {
                 position = Long.MAX_VALUE;
@@ -74,7 +73,7 @@ public final class LogPins {
     public long oldest() {
         long oldest = Long.MAX_VALUE;
         for (int i = 0; i < held.size(); i++) {
-            // A reader whose position was dropped nevertheless will fail, and needs nothing.
+            // A reader whose position was dropped despite the pin will fail, so its pin is ignored.
             long position = held.get(i).position;
             oldest = position < log.journal().oldestPosition() ? oldest : Math.min(oldest, position);
         }

@@ -12,14 +12,14 @@ import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /**
- * Walks the records of a part of the log in order: in segments with an index those that may be sought, in others all. Event loop
- * only.
+ * Scans a range of the log in order. Returns only the candidate records of segments with an index, and all records of
+ * the others. Event loop only.
  */
 public final class LogWalk {
-    /** To look into an index takes about as long as to read so much of the log... */
+    /** The cost of an index lookup, as the number of log bytes that could be read in the same time. */
     private static final int INDEX_COST = 32 * 1024;
 
-    /** ...and to look a record up in a segment, so much. */
+    /** The cost of reading one record at a random position, in the same unit. */
     private static final int RECORD_COST = 2 * 1024;
 
     private final Journal journal;
@@ -29,9 +29,9 @@ public final class LogWalk {
     private final Sought sought;
     private final long limit;
     private long position;
-    /** Up to where it is known how to go on. */
+    /** The position up to which the current cursor or index result applies. */
     private long knownEnd;
-    /** Null where an index leads. */
+    /** Null while an index result is followed. */
     private JournalCursor cursor;
 
     private Places places;
@@ -55,12 +55,13 @@ public final class LogWalk {
     }
 
     /**
-     * Goes on to the next record.
+     * Advances to the next record.
      *
-     * @param view is pointed at it; valid until the next call of any method of this walk or its journal
-     * @return false if this is at its end, or the budget is spent
-     * @throws JournalFailedException if the log is damaged here, or was dropped in spite of the pin; the journal itself has not
-     *     failed. After {@linkplain JournalFailedException#isDamage damage}, the walk can go on with the next intact record
+     * @param view is pointed at the record; valid until the next call on this scan or its journal
+     * @return false if the scan is at its end or the budget is spent
+     * @throws JournalFailedException if the log is damaged here or was dropped despite the pin; the journal itself has
+     *     not failed. After {@linkplain JournalFailedException#isDamage damage}, the scan can continue with the next
+     *     intact record
      */
     public boolean next(RecordView view, ReadBudget budget) {
         while (!isAtEnd() && !budget.isSpent()) {
@@ -137,7 +138,7 @@ public final class LogWalk {
         long[] positions = places.positions();
         if (next == positions.length || positions[next] >= knownEnd) {
             position = knownEnd;
-            // The index may reach beyond the limit, and a reader may go on from there later.
+            // The index may extend beyond the limit, and a reader may continue from there later.
             passedNumber = knownEnd == places.end() ? places.lastNumber() : passedNumber;
             return false;
         }
@@ -148,17 +149,16 @@ public final class LogWalk {
         return true;
     }
 
-    /** Whether there is nothing further. */
     public boolean isAtEnd() {
         return position >= limit;
     }
 
-    /** Where the next record is looked for. */
+    /** The position at which the search for the next record starts. */
     public long position() {
         return position;
     }
 
-    /** Messages that were added with numbers up to this one have been passed, seen or not. */
+    /** The scan has passed all messages up to this number, whether or not it returned them. */
     public long passedNumber() {
         return passedNumber;
     }

@@ -6,15 +6,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which segments are not worth an index yet. A log that is consumed as it grows drops its segments soon, each of them at about the
- * same age: whoever lives twice as long is there to stay. Event loop only.
+ * Delays the indexing of segments that will probably be dropped soon. A log that is consumed as it grows drops its
+ * segments at about the same age, so a segment that lives twice as long is likely to stay. Event loop only.
  */
 final class Patience {
-    /** What lives longer than this need not have lived twice as long. */
+    /** If segments live longer than this, indexing is not delayed. */
     private static final long SHORT_LIFE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final BrokerLoop loop;
-    /** When segments ended, by their bases; those that had done so before the start are not there. */
+    /** When each segment was finished, by base position. Omits segments finished before startup. */
     private final TreeMap<Long, Long> endedNs = new TreeMap<>();
 
     private long neededNs;
@@ -27,7 +27,7 @@ final class Patience {
         endedNs.put(base, loop.nanoTime());
     }
 
-    /** All segments in front of this one are gone. */
+    /** Called when all segments before this position have been dropped. */
     void onDropped(long oldest) {
         Map<Long, Long> dropped = endedNs.headMap(oldest);
         for (long ended : dropped.values()) {
@@ -37,7 +37,7 @@ final class Patience {
         dropped.clear();
     }
 
-    /** Whether a segment that has ended lives long enough. */
+    /** Whether a finished segment has lived long enough to be indexed. */
     boolean isOver(long base) {
         Long ended = endedNs.get(base);
         return ended == null || loop.nanoTime() - ended >= neededNs;

@@ -1,20 +1,17 @@
 package io.epona.broker.index;
 
-/** How much of the log may be read before others have their turn, in bytes. What is begun may exceed it. */
+/** How many bytes of the log a reader may read before it yields. The last read may exceed the budget. */
 public final class ReadBudget {
     private long left;
 
-    /** Begins anew. */
     public void refill(int length) {
         left = length;
     }
 
-    /** So much was read. */
     void charge(long length) {
         left -= length;
     }
 
-    /** Whether nothing more should be read. */
     public boolean isSpent() {
         return left <= 0;
     }

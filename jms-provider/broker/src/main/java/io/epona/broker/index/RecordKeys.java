@@ -12,12 +12,12 @@ import io.epona.journal.RecordView;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
 
-/** The keys under which an index has a record: fingerprints of what a message says, and of which messages others speak. */
+/** Computes the index keys of a record: fingerprints of a message's fields, or the message numbers it refers to. */
 final class RecordKeys {
-    /** Of all commits of large transactions: their messages lie elsewhere, and come with them. */
+    /** The key of every large transaction's commit record, through which readers find its messages. */
     static final int COMMITTED = 0x434F4D4D;
 
-    /** Messages that were consumed together mostly came together, so one key for so many of them is enough. */
+    /** Messages that are consumed together usually have adjacent numbers, so a range of numbers shares one key. */
     private static final int NEIGHBOURS_SHIFT = 6;
 
     private static final int PRIME = 0x9E3779B1;
@@ -35,19 +35,19 @@ final class RecordKeys {
         fingerprints = new Fingerprints(properties);
     }
 
-    /** Of the records that say that a message has left a queue, or came back. */
+    /** The key of the records that remove or requeue the message with this number. */
     static int ofNumber(long number) {
         long neighbours = number >>> NEIGHBOURS_SHIFT;
         int bits = (int) (neighbours ^ neighbours >>> Integer.SIZE) * PRIME;
         return bits ^ bits >>> Short.SIZE;
     }
 
-    /** The highest number of a message that was added so far. */
+    /** The highest message number added so far. */
     long lastNumber() {
         return lastNumber;
     }
 
-    /** The keys of a record, until the next one is looked at. */
+    /** The keys of a record, valid until the next call. */
     IntArrayList of(RecordView record) {
         keys.clear();
         switch (record.type()) {

@@ -14,13 +14,13 @@ import java.util.List;
 
 /** The index of one segment, in a file beside it. Used by one thread at a time; blocks while it reads. */
 final class SegmentIndex implements Closeable {
-    /** Where one is written before it gets its name. */
+    /** The file that an index is written to before it is renamed. */
     static final String TEMPORARY_FILE = "index.tmp";
 
     private static final String SUFFIX = ".epx";
     private static final String SEGMENT_SUFFIX = ".epj";
 
-    /** Up to so many blocks, which are some 30,000 records, it is quicker to look them up than to read the segment. */
+    /** Up to this many blocks, about 30,000 records, lookups are faster than scanning the segment. */
     private static final int BLOCK_LIMIT = 64;
 
     private final DiskFile file;
@@ -31,14 +31,14 @@ final class SegmentIndex implements Closeable {
     }
 
     /**
-     * Where records are that may be sought.
+     * The positions of the records that may match a query.
      *
-     * @param positions in ascending order, each once
-     * @param lastNumber no message was added before the end with a higher number
-     * @param end nothing is known of what is behind this position
+     * @param positions in ascending order, without duplicates
+     * @param lastNumber the highest message number added before {@code end}
+     * @param end the position up to which this result applies
      */
     record Places(long[] positions, long lastNumber, long end) {
-        /** The same of a segment that ends there: no record lies behind these. */
+        /** Extends this result to the end of a finished segment, which has no further records. */
         Places upTo(long segmentEnd) {
             return new Places(positions, lastNumber, segmentEnd);
         }
@@ -55,8 +55,8 @@ final class SegmentIndex implements Closeable {
     /**
      * Opens an index.
      *
-     * @param records of the segment that it must be of; null if that was checked before
-     * @throws IOException also if there is none that can be used
+     * @param records the segment that the index must belong to; null if that was already checked
+     * @throws IOException also if there is no usable index
      */
     static SegmentIndex open(Disk disk, String segmentFile, SegmentRecords records) throws IOException {
         SegmentIndex index = new SegmentIndex(disk.openToRead(fileName(segmentFile)));
@@ -80,16 +80,16 @@ final class SegmentIndex implements Closeable {
         return tables.get(tables.size() - 1);
     }
 
-    /** The properties that it was made for. */
+    /** The indexed message properties. */
     List<String> properties() {
         return last().properties();
     }
 
     /**
-     * Looks for records.
+     * Finds the candidate records for a query.
      *
-     * @param base of the segment
-     * @return null if the segment must be read: for no clause, or for too many records, there are entries here
+     * @param base the segment's base position
+     * @return null if the segment must be scanned, because the index covers no clause or matches too many records
      */
     Places find(Sought sought, long base) throws IOException {
         Clause rarest = null;

@@ -7,29 +7,30 @@ import io.epona.journal.JournalSegment;
 import java.util.Arrays;
 
 /**
- * Tells which messages in the log a selector may select, without reading them. Remembers what the index of one segment says, which
- * stays true since records do not change: a consumer can keep a sieve for as long as it lives. Event loop only.
+ * Uses the segment indexes to rule out messages that a selector cannot match, without reading them. Caches the result
+ * for one segment. Records never change, so a consumer can keep one instance for its lifetime. Event loop only.
  */
 public final class Sieve {
-    /** An index takes about as long to ask as so much of messages to read, so queues with few in a segment do without. */
+    /** An index lookup takes about as long as reading this many bytes, so a queue with less in a segment skips it. */
     private static final int FIRST_LENGTH = 32 * 1024;
 
-    /** A segment whose index was of no use may get one while its messages are read: it is asked again after so much. */
+    /**
+     * A segment without a usable index may get one while it is read, so the lookup is retried after this many bytes.
+     */
     private static final int AGAIN_LENGTH = 16 * 1024 * 1024;
 
-    /** A shorter message is not much quicker to read. */
+    /** The minimum cost of a message: a smaller one is not much faster to read. */
     private static final int LEAST_LENGTH = 1024;
 
     private final IndexedLog log;
     private final Selector selector;
 
-    /** What an index has said of the log from {@link #placesBase} on; null if none has. */
+    /** The cached index result, which applies from {@link #placesBase} on; null if there is none. */
     private Places places;
 
     private long placesBase;
 
-    // The segment whose messages are let through for want of an answer, and how much more of them before its index is
-    // asked
+    // The segment whose messages pass unfiltered for lack of an index result, and the bytes left until a lookup.
     private long readBase;
     private long readEnd;
     private long leftLength;
@@ -40,10 +41,10 @@ public final class Sieve {
     }
 
     /**
-     * Whether a message has to be read. Blocks when it asks an index.
+     * Whether a message may match and has to be read. Blocks during an index lookup.
      *
-     * @param position of its record, negative for one in memory
-     * @param budget pays for asking an index
+     * @param position the position of its record, negative for a message in memory
+     * @param budget is charged for index lookups
      */
     public boolean lets(long position, int length, ScanBudget budget) {
         if (position >= 0 && !isKnown(position) && isWorthAsking(position, length)) {

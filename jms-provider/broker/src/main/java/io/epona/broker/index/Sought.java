@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What the records of a search have in common: of each clause one of its keys. An index looks for the rarest clause alone, since
- * whoever searches looks at what is found. Immutable.
+ * A query on the segment indexes: a matching record has at least one key of every clause. An index evaluates only the
+ * most selective clause, since the caller checks each candidate anyway. Immutable.
  */
 public final class Sought {
     private final List<Clause> clauses;
@@ -21,20 +21,20 @@ public final class Sought {
         this.clauses = List.copyOf(clauses);
     }
 
-    /** @param properties those that an index must have been made for */
+    /** @param properties the properties that an index must cover to evaluate this clause */
     record Clause(IntArrayList keys, Set<String> properties) {}
 
-    /** The message with an id. */
+    /** The query for the message with an id. */
     public static Sought messageId(String id) {
         return new Sought(List.of(clause(List.of(new Equality("JMSMessageID", id)))));
     }
 
     /**
-     * The messages that a selector selects.
+     * The query for the messages that a selector matches.
      *
-     * @param selector null for all
-     * @param properties those that indexes are made for
-     * @return null if an index does not help
+     * @param selector null for all messages
+     * @param properties the indexed properties
+     * @return null if an index cannot help
      */
     static Sought of(Selector selector, List<String> properties) {
         List<Clause> clauses = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class Sought {
                 }
             }
         }
-        // Where as much is found for several, an id is the one that few messages have.
+        // On a tie, prefer an id, which few messages share.
         clauses.sort(Comparator.comparing(clause -> !clause.properties().isEmpty()));
         return clauses.isEmpty() ? null : new Sought(clauses);
     }
@@ -68,7 +68,7 @@ public final class Sought {
         return new Clause(keys, properties);
     }
 
-    /** This, or what has become of the message with a number, for something sought that has one clause. */
+    /** Extends a single-clause query to the records that remove or requeue the message with a number. */
     public Sought orNumber(long number) {
         IntArrayList keys = new IntArrayList();
         keys.addAll(clauses.get(0).keys());

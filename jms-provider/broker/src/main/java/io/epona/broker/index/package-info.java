@@ -1,6 +1,6 @@
 /**
- * Finds records in the log without reading all of it. Each segment that has ended gets a file beside it, which says where in it the
- * ids of messages are, and the properties that destinations declare. It is made in the background, can be made again, and only
- * ever leads to records that are then looked at. Begin with {@link io.epona.broker.index.IndexedLog}.
+ * Secondary indexes on the log. Each finished segment gets an index file that maps message ids, and the properties that
+ * destinations declare, to record positions. An index is built in the background, can be rebuilt, and yields only
+ * candidates that the reader then checks. Start with {@link io.epona.broker.index.IndexedLog}.
  */
 package io.epona.broker.index;

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** Describes the effects of branches of distributed transactions. Not thread-safe. */
+/** Describes the effects of XA branches. Not thread-safe. */
 final class BranchEffectReader {
     static final Map<Integer, String> TYPES = Map.of(
             BranchSentDecoder.TEMPLATE_ID, "BranchSent",
@@ -29,7 +29,7 @@ final class BranchEffectReader {
         this.messages = messages;
     }
 
-    /** @return false if the record is about something else */
+    /** @return false for any other record type */
     boolean describe(RecordView view, Map<String, Object> fields) {
         switch (view.type()) {
             case BranchSentDecoder.TEMPLATE_ID -> describeSent(view, fields);
@@ -101,7 +101,7 @@ final class BranchEffectReader {
         fields.put("xid", xid(effect.formatId(), globalId, qualifier));
     }
 
-    /** A damaged record may hold an id that XA does not allow; it yields nonsense, as any other field does. */
+    /** Does not validate: a damaged record may contain an id that XA does not allow, which is shown as it is. */
     private static String xid(int formatId, byte[] globalId, byte[] qualifier) {
         HexFormat hex = HexFormat.of();
         return formatId + ":" + hex.formatHex(globalId) + ":" + hex.formatHex(qualifier);

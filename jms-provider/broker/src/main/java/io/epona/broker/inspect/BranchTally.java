@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Adds up the effects of distributed transactions: which are in doubt, and what they take of the log. */
+/** Tracks which XA branches are in doubt, and how much of the log they occupy. */
 final class BranchTally {
     private final Long2LongHashMap lengthByBranch = new Long2LongHashMap(0);
     private final Map<Long, List<Long>> largeByBranch = new HashMap<>();
     private final Map<String, Long> branchByXid = new HashMap<>();
 
-    /** @return whether the effect is about a branch */
+    /** @return whether the effect concerns a branch */
     boolean add(EffectDescription effect, int recordLength) {
         switch (effect.type()) {
             case "BranchSent", "BranchAcknowledged" -> add(effect.number("branch"), recordLength);
@@ -41,7 +41,7 @@ final class BranchTally {
 
     private void add(long branch, int recordLength) {
         if (branchByXid.containsValue(branch)) {
-            // Said again behind what reclaim drops, or the first record of that.
+            // This is the first record of the copy that compaction wrote of the branch.
             branchByXid.values().remove(branch);
             forget(branch);
         }
@@ -53,19 +53,19 @@ final class BranchTally {
         largeByBranch.remove(branch);
     }
 
-    /** The large transactions that belong to those in doubt. */
+    /** The large transactions that belong to in-doubt branches. */
     List<Long> inDoubtLarge() {
         return branchByXid.values().stream()
                 .flatMap(branch -> largeByBranch.getOrDefault(branch, List.of()).stream())
                 .toList();
     }
 
-    /** Transactions that are prepared and not decided. */
+    /** The number of branches that are prepared but not completed. */
     int inDoubtCount() {
         return branchByXid.size();
     }
 
-    /** Bytes of the log that they take. */
+    /** The bytes that in-doubt branches occupy in the log. */
     long inDoubtLength() {
         long length = 0;
         for (long branch : branchByXid.values()) {

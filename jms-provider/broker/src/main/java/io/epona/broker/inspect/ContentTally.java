@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Adds up the effects of a journal: what is in which queue, and which messages are still needed. The log may begin
- * anywhere: what a queue is may be said behind messages that are in it, and removals may name messages that are not
- * there. Takes memory for each message that is live, less than a hundred bytes. Not thread-safe.
+ * Computes from a journal's effects which messages are live and in which queues. The log may start anywhere: a queue's
+ * creation record may follow its messages, and a removal may name an unknown message. Uses less than 100 bytes of
+ * memory per live message. Not thread-safe.
  */
 public final class ContentTally {
     /** A position that no record has. */
@@ -29,7 +29,7 @@ public final class ContentTally {
     private long spilledCount;
     private long unknownCount;
 
-    /** Where the record is that holds a message. */
+    /** The location of a message's record. */
     private static final class Location {
         private long position;
         private int length;
@@ -37,10 +37,10 @@ public final class ContentTally {
     }
 
     /**
-     * Adds the next effect of the log.
+     * Applies the next effect of the log.
      *
-     * @param position where its record is
-     * @param recordLength how much of the log it takes
+     * @param position the position of its record
+     * @param recordLength the size of its record
      */
     public void add(EffectDescription effect, long position, int recordLength) {
         switch (effect.type()) {
@@ -66,7 +66,7 @@ public final class ContentTally {
             case "ProducerForgotten" -> producers.remove(effect.text("producer"));
             case EffectReader.UNKNOWN -> unknownCount++;
             default -> {
-                // Who consumes, and which numbers were given, changes nothing that is counted here.
+                // Effects on consumers and assigned numbers do not affect these counts.
                 branches.add(effect, recordLength);
             }
         }
@@ -141,7 +141,7 @@ public final class ContentTally {
         int earlierReferences = location.references;
         int again = 0;
         for (int i = 0; i < targets.size(); i++) {
-            // Numbers of queues are never given twice, so what was deleted stays so.
+            // Queue numbers are never reused, so a deleted queue stays deleted.
             if (!deleted.containsKey(targets.get(i))) {
                 QueueTally queue = queue(targets.get(i));
                 if (queue.add(number)) {
@@ -160,7 +160,7 @@ public final class ContentTally {
         }
     }
 
-    /** A message that was copied is where the copy says, and nowhere else. */
+    /** A relocated message is only in the queues that the copy lists. */
     private void leaveOthers(List<Long> targets, long number, Location location) {
         for (QueueTally queue : queues.values()) {
             if (!targets.contains(queue.queue()) && queue.remove(number)) {
@@ -209,12 +209,12 @@ public final class ContentTally {
         return new ArrayList<>(queues.values());
     }
 
-    /** The queue or durable subscription with this number, null if there is none, or none any more. */
+    /** The queue or durable subscription with this number, null if it is unknown or deleted. */
     public QueueTally queueByNumber(long number) {
         return queues.get(number);
     }
 
-    /** A queue or subscription in one line, also one that exists no longer; with its number if it is not known. */
+    /** A one-line name for a queue or subscription, including a deleted one; its number if the name is unknown. */
     public String nameOf(long queue) {
         QueueTally tally = queues.get(queue);
         if (tally == null) {
@@ -233,45 +233,45 @@ public final class ContentTally {
         return topic == null ? subscription.topicOfMessages() : topic;
     }
 
-    /** Whether the log says what the topic with this number is. */
+    /** Whether the log has the creation record of this topic. */
     public boolean isTopicNamed(long topic) {
         return topics.containsKey(topic);
     }
 
-    /** Where the record is that holds a live message; {@link #NOWHERE} if no queue has it. */
+    /** The position of a live message's record, or {@link #NOWHERE} if no queue contains it. */
     public long positionOf(long message) {
         Location location = messages.get(message);
         return location == null ? NOWHERE : location.position;
     }
 
-    /** Producers whose last sequence is remembered. */
+    /** The number of producers whose last sequence is recorded. */
     public int producerCount() {
         return producers.size();
     }
 
-    /** Messages that a restart would find, however many queues refer to each. */
+    /** The number of messages that a restart would recover, each counted once. */
     public long liveCount() {
         return messages.size();
     }
 
-    /** Bytes of the log that the records of these messages, and of transactions in doubt, take. */
+    /** The bytes that live messages and in-doubt transactions occupy in the log. */
     public long liveLength() {
         long largeLength =
                 branches.inDoubtLarge().stream().mapToLong(pending::length).sum();
         return liveLength + branches.inDoubtLength() + largeLength;
     }
 
-    /** Distributed transactions that are prepared and not decided; what they have sent is live, too. */
+    /** The number of in-doubt XA transactions. The messages they sent are live too. */
     public int inDoubtCount() {
         return branches.inDoubtCount();
     }
 
-    /** Messages that were only parked in the journal, which a restart skips. */
+    /** The number of messages that were only spilled to the journal, which recovery skips. */
     public long spilledCount() {
         return spilledCount;
     }
 
-    /** Effects that a newer version wrote and this one does not know. */
+    /** The number of effects of a newer version that this one cannot read. */
     public long unknownCount() {
         return unknownCount;
     }

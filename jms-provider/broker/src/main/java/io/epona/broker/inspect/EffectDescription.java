@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One effect in names and values.
+ * A decoded effect as names and values.
  *
- * @param type name of the effect, as in the schema
- * @param fields in the order of the schema; a value is a {@code Long}, {@code Boolean}, {@code String}, a list of
- *     {@code Long}, or again such a map
+ * @param type the effect's name in the schema
+ * @param fields in schema order; a value is a {@code Long}, {@code Boolean}, {@code String}, a list of {@code Long}, or
+ *     a nested map
  */
 public record EffectDescription(String type, Map<String, Object> fields) {
-    /** @throws ClassCastException if there is no number of that name */
+    /** @throws ClassCastException if the field is not a number */
     long number(String field) {
         return (Long) fields.get(field);
     }
@@ -20,42 +20,42 @@ public record EffectDescription(String type, Map<String, Object> fields) {
         return (String) fields.get(field);
     }
 
-    /** Whether there is a field of that name, and it says so. */
+    /** Whether the field exists and is true. */
     boolean isTrue(String field) {
         return Boolean.TRUE.equals(fields.get(field));
     }
 
-    /** Whether the effect puts a message into the log, be it new or copied from elsewhere. */
+    /** Whether the effect contains a message, new or relocated. */
     public boolean holdsMessage() {
         return fields.containsKey("message") && fields.containsKey("number");
     }
 
-    /** A header of the message that the effect holds, null if it holds none or the message does not have that header. */
+    /** A header of the effect's message, null if there is no message or no such header. */
     public String messageHeader(String field) {
         return fields.get("message") instanceof Map<?, ?> message && message.get(field) instanceof String text
                 ? text
                 : null;
     }
 
-    /** Whether the effect parks a message that a restart skips. */
+    /** Whether the effect spills a message that recovery skips. */
     boolean isSpilled() {
         return isTrue("spilled");
     }
 
     /**
-     * How often the message was delivered from each of {@link #queueNumbers()}, or each of {@link #messageNumbers()} from
-     * the queue; empty if the effect does not say.
+     * The delivery counts, one for each of {@link #queueNumbers()} or of {@link #messageNumbers()}; empty if the effect
+     * has none.
      */
     List<Long> deliveryCounts() {
         return numbers("deliveryCounts");
     }
 
-    /** The numbers of messages that the effect is about, possibly none. */
+    /** The numbers of the messages that the effect refers to, possibly none. */
     public List<Long> messageNumbers() {
         return fields.containsKey("number") ? List.of(number("number")) : numbers("numbers");
     }
 
-    /** The numbers of queues and subscriptions that the effect is about, possibly none. */
+    /** The numbers of the queues and subscriptions that the effect refers to, possibly none. */
     public List<Long> queueNumbers() {
         return fields.containsKey("queue") ? List.of(number("queue")) : numbers("targets");
     }

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** Turns effect records into descriptions. Not thread-safe. */
+/** Decodes effect records into descriptions. Not thread-safe. */
 public final class EffectReader {
     /** The type of an effect that this version does not know. */
     public static final String UNKNOWN = "Unknown";
@@ -98,7 +98,8 @@ public final class EffectReader {
     /**
      * Describes a record.
      *
-     * @throws IndexOutOfBoundsException if the record is not what its type says; a damaged one may also yield nonsense
+     * @throws IndexOutOfBoundsException if the record does not match its type; a damaged record may also yield wrong
+     *     values
      */
     public EffectDescription describe(RecordView view) {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -292,7 +293,7 @@ public final class EffectReader {
         fields.put("selector", effect.selector());
     }
 
-    /** Ids are random over all 64 bits, which many readers of JSON cannot hold as a number. */
+    /** Ids are random 64-bit values, which many JSON parsers cannot represent as numbers. */
     private static void putOrigin(Map<String, Object> fields, long producerId, long sequence) {
         fields.put("producer", hex(producerId));
         fields.put("sequence", sequence);

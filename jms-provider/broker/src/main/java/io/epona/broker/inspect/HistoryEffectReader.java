@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Describes the effects about history. Not thread-safe. */
+/** Describes the effects on message history. Not thread-safe. */
 final class HistoryEffectReader {
     static final Map<Integer, String> TYPES = Map.of(
             HistoryRescheduledDecoder.TEMPLATE_ID, "HistoryRescheduled",
@@ -19,7 +19,7 @@ final class HistoryEffectReader {
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
-    /** @return false if the record is about something else */
+    /** @return false for any other record type */
     boolean describe(RecordView view, Map<String, Object> fields) {
         switch (view.type()) {
             case HistoryRescheduledDecoder.TEMPLATE_ID -> describeRescheduled(view, fields);

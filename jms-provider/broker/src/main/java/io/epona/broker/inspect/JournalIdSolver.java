@@ -3,9 +3,9 @@ package io.epona.broker.inspect;
 import java.nio.ByteBuffer;
 
 /**
- * Finds out from a record with which journal id its checksum was made. A checksum is a division, so it can be run
- * backwards from its result through the record to the state behind the id; of the ids that lead to this state, which are
- * all as good, the one is taken whose lower half is zero. A few records suffice to tell whether that was right.
+ * Recovers a journal id from a record's checksum. A CRC is a polynomial division, so it can be run backwards from its
+ * result through the record to the state after the id. All ids that lead to this state are equivalent; the one whose
+ * lower half is zero is chosen. A few more records suffice to verify it.
  */
 final class JournalIdSolver {
     private static final int POLYNOMIAL = 0x82F63B78;
@@ -45,7 +45,7 @@ final class JournalIdSolver {
             start = start >>> Byte.SIZE ^ table[start & BYTE_MASK];
             state = back(state, (byte) 0);
         }
-        // Four bytes act as if they had been added to the state before four zeros.
+        // Feeding four bytes equals XORing them into the state and then feeding four zeros.
         return (long) (start ^ state) << Integer.SIZE;
     }
 

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reads single messages out of a journal by the positions of their records, without owning it. Not thread-safe; blocks
- * while it reads. Holds a bounded number of files open.
+ * Reads individual messages by record position from a journal that another process may own. Keeps a bounded number of
+ * files open. Blocks while it reads. Not thread-safe.
  */
 public final class MessageFetch implements Closeable {
     private static final int OPEN_LIMIT = 32;
@@ -35,18 +35,18 @@ public final class MessageFetch implements Closeable {
     private final PendingAddedDecoder pending = new PendingAddedDecoder();
     private final MessageReader reader = new MessageReader();
 
-    /** @param segments of the journal in the directory, as an inspection found them */
+    /** @param segments the journal's segments, as an inspection found them */
     public MessageFetch(Path directory, List<JournalSegment> segments) {
         this.directory = directory;
         segments.forEach(segment -> this.segments.put(segment.basePosition(), segment));
     }
 
     /**
-     * The fields of a message.
+     * Reads the fields of a message.
      *
-     * @param position of the record that holds it
-     * @return as {@link MessageReader} gives them; none if the message fails its checksum; null if the record is there no longer, which happens when the broker
-     *     that owns the journal has reclaimed the segment
+     * @param position the position of its record
+     * @return the fields as {@link MessageReader} returns them; empty if the message fails its checksum; null if the
+     *     record no longer exists because the running broker has compacted its segment
      */
     public Map<String, Object> message(long number, long position) throws IOException {
         ByteBuffer record;
@@ -84,7 +84,10 @@ public final class MessageFetch implements Closeable {
         return relocated.number() == number ? read(start, length, relocated.checksum()) : null;
     }
 
-    /** It does not say its number, which it has got later; a segment is never written over, so it is the right one. */
+    /**
+     * This record has no message number, which is assigned at commit. A position is never reused, so it is the right
+     * one.
+     */
     private Map<String, Object> pending() {
         pending.wrapAndApplyHeader(buffer, SegmentFile.RECORD_HEADER_LENGTH, header);
         int length = pending.messageLength();

@@ -13,15 +13,14 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes stored messages apart into the fields of the export format, from which the same bytes can be made again. What is
- * not as it should be within a message, such as properties that a faulty client encoded, stays as it is, in Base64. Not
- * thread-safe.
+ * Decodes stored messages into the fields of the export format, from which the same bytes can be encoded again.
+ * Malformed parts, such as properties from a faulty client, are kept unchanged in Base64. Not thread-safe.
  */
 final class MessageReader {
     /**
-     * Reads a message.
+     * Decodes a message.
      *
-     * @return its fields: the destination that it was sent to first, of the others those that it has
+     * @return the fields that it has, starting with its destination
      */
     Map<String, Object> read(DirectBuffer buffer, int offset, int length) {
         EncodedMessage message = EncodedMessage.of(buffer, offset, length);
@@ -101,7 +100,7 @@ final class MessageReader {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** The text that bytes encode, null if they are not UTF-8. */
+    /** Decodes UTF-8, or returns null if the bytes are malformed. */
     static String text(byte[] bytes) {
         return Utf8.decodeExactly(bytes);
     }

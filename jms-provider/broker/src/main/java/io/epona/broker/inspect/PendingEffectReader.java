@@ -23,7 +23,7 @@ final class PendingEffectReader {
         this.messages = messages;
     }
 
-    /** @return false if the record is about something else */
+    /** @return false for any other record type */
     boolean describe(RecordView view, Map<String, Object> fields) {
         switch (view.type()) {
             case PendingAddedDecoder.TEMPLATE_ID -> describeAdded(view, fields);

@@ -4,12 +4,12 @@ import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Adds up what large transactions have sent and is in no queue: not yet, or never if they were not committed. */
+/** Tracks the messages of large transactions that have not been committed. */
 final class PendingTally {
-    /** By transaction, destination, and place in the transaction. */
+    /** By transaction, destination, and ordinal within the transaction. */
     private final Map<Long, Map<Long, Long2ObjectHashMap<SentMessage>>> byTransaction = new HashMap<>();
 
-    /** Adds a message, or notes where it has been copied to. */
+    /** Adds a message, or updates its position after relocation. */
     void add(EffectDescription effect, long position, int recordLength) {
         byTransaction
                 .computeIfAbsent(effect.number("transaction"), key -> new HashMap<>())
@@ -17,14 +17,14 @@ final class PendingTally {
                 .put(effect.number("place"), SentMessage.of(effect, position, recordLength));
     }
 
-    /** Takes out what a transaction has sent to a destination, by place: it has come into queues. */
+    /** Removes and returns, by ordinal, the messages that a committed transaction sent to a destination. */
     Map<Long, SentMessage> take(long transaction, long destination) {
         Map<Long, SentMessage> taken =
                 byTransaction.getOrDefault(transaction, new HashMap<>()).remove(destination);
         return taken == null ? Map.of() : taken;
     }
 
-    /** Bytes of the log that a transaction takes which has not been committed. */
+    /** The bytes that an uncommitted transaction occupies in the log. */
     long length(long transaction) {
         long length = 0;
         for (Map<Long, SentMessage> sent :

@@ -4,7 +4,7 @@ import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
 
-/** What a journal says of one queue or durable subscription. */
+/** The state of one queue or durable subscription according to a journal. */
 public final class QueueTally {
     private static final long NO_TOPIC = 0;
 
@@ -39,7 +39,7 @@ public final class QueueTally {
         isNoLocal = effect.isTrue("noLocal");
     }
 
-    /** A message that is in it was sent to this destination. */
+    /** Notes the destination of one of its messages, as a fallback for its name. */
     void nameByMessage(String destination, boolean isQueue) {
         if (namedByMessage == null) {
             namedByMessage = destination;
@@ -52,7 +52,7 @@ public final class QueueTally {
         return queue;
     }
 
-    /** Whether the log says what it is; the record that does may be lost. */
+    /** Whether the log has its creation record, which may be lost. */
     public boolean isNamed() {
         return name != null;
     }
@@ -63,64 +63,64 @@ public final class QueueTally {
     }
 
     /**
-     * The name of the queue or subscription; if the log does not say it, that of the queue that messages in it were sent
-     * to. Null if it is not known.
+     * The name of the queue or subscription. Without a creation record, the name of the queue that its messages were
+     * sent to. Null if unknown.
      */
     public String name() {
         return isNamed() || !isQueueByMessage ? name : namedByMessage;
     }
 
-    /** The client id of a subscription, empty for a shared one without, null for a queue. */
+    /** The client id of a subscription; empty for a shared subscription without one, null for a queue. */
     public String clientId() {
         return clientId;
     }
 
-    /** The selector of a subscription, empty if it wants all messages. */
+    /** The selector of a subscription, empty if it has none. */
     public String selector() {
         return selector;
     }
 
-    /** Whether a subscription may have several consumers. */
+    /** Whether it is a shared subscription. */
     public boolean isShared() {
         return isShared;
     }
 
-    /** Whether a subscription does not get what its own client id sends. */
+    /** Whether it is a subscription that excludes messages sent with its own client id. */
     public boolean isNoLocal() {
         return isNoLocal;
     }
 
-    /** The number of the topic of a subscription that is named, else 0. */
+    /** The topic number of a subscription with a creation record, otherwise 0. */
     public long topic() {
         return topic;
     }
 
-    /** The name of the topic that messages in it were sent to; null if there are none, or it is a queue. */
+    /** The topic that its messages were sent to; null if it has none or is a queue. */
     public String topicOfMessages() {
         return isQueueByMessage ? null : namedByMessage;
     }
 
-    /** Messages that were ever added, as far as the log goes back. */
+    /** The number of messages added since the start of the log. */
     public long addedCount() {
         return addedCount;
     }
 
-    /** Of these, how many left again. */
+    /** How many of the added messages were removed. */
     public long removedCount() {
         return removedCount;
     }
 
-    /** Messages that a restart would find in it. */
+    /** The number of messages that a restart would recover. */
     public long liveCount() {
         return live.size();
     }
 
-    /** Whether a restart would find this message in it. */
+    /** Whether a restart would recover this message. */
     public boolean isLive(long number) {
         return live.contains(number);
     }
 
-    /** The numbers of the messages that a restart would find in it, in ascending order. */
+    /** The numbers of the messages that a restart would recover, in ascending order. */
     public long[] liveNumbers() {
         long[] numbers = new long[live.size()];
         int count = 0;
@@ -132,7 +132,7 @@ public final class QueueTally {
         return numbers;
     }
 
-    /** How often a message was delivered from it, as far as the log says; 0 if it does not. */
+    /** The recorded delivery count of a message, 0 if there is none. */
     public long deliveryCount(long number) {
         return deliveryCounts.get(number);
     }

@@ -10,16 +10,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * A file that is, or was, a segment of a journal, read as the manual describes the format and without trusting any of it:
- * for tools that read where the journal itself refuses to, or one record here and there. Not thread-safe; blocks while it
- * reads.
+ * Reads a segment file according to the documented format, without trusting its content. Used by tools to read files
+ * that the journal rejects, or individual records. Blocks while it reads. Not thread-safe.
  */
 public final class SegmentFile implements Closeable {
-    /** Length of a segment's header, which the records follow. */
+    /** The size of the segment header, which precedes the records. */
     public static final int HEADER_LENGTH = 72;
-    /** Lengths of segments are multiples of this. */
+    /** Segment sizes are multiples of this. */
     public static final int LENGTH_UNIT = 4096;
-    /** Length of a record's header, which its body follows. */
+    /** The size of a record's header, which precedes its body. */
     static final int RECORD_HEADER_LENGTH = 24;
 
     private static final long MAGIC = 0x4C4E4A414E4F5045L;
@@ -55,7 +54,7 @@ public final class SegmentFile implements Closeable {
         length = channel.size();
         header = allocate(HEADER_LENGTH);
         fill(header, 0);
-        // What a short file does not have is zeros.
+        // The missing part of a truncated header reads as zeros.
         header.clear();
     }
 
@@ -74,12 +73,12 @@ public final class SegmentFile implements Closeable {
         }
     }
 
-    /** Length of the file, which may be less than that of the segment. */
+    /** The size of the file, which may be less than that of the segment. */
     public long length() {
         return length;
     }
 
-    /** Whether the header is as it was written. */
+    /** Whether the header has the right magic, length and checksum. */
     public boolean isHeaderIntact() {
         return header.getLong(0) == MAGIC
                 && header.getShort(BLOCK_LENGTH_OFFSET) == HEADER_LENGTH - CRC_OFFSET
@@ -98,38 +97,38 @@ public final class SegmentFile implements Closeable {
         return base + HEADER_LENGTH;
     }
 
-    /** The journal's id, as the header says. */
+    /** The journal id in the header. */
     public long journalId() {
         return header.getLong(JOURNAL_ID_OFFSET);
     }
 
-    /** Position of the first byte, as the header says. */
+    /** The base position in the header. */
     public long headerBase() {
         return header.getLong(BASE_OFFSET);
     }
 
-    /** Length of the segment, as the header says. */
+    /** The segment size in the header. */
     public int segmentLength() {
         return header.getInt(LENGTH_OFFSET);
     }
 
-    /** Where the records of the segment before end, as the header says. */
+    /** The end of the previous segment's records, according to the header. */
     public long previousEnd() {
         return header.getLong(PREVIOUS_END_OFFSET);
     }
 
-    /** Whether the header says that the file is a part of the log, and not the one that will be next. */
+    /** Whether the header marks the file as part of the log rather than as the preallocated next segment. */
     public boolean hasBegun() {
         return previousEnd() != NOT_BEGUN;
     }
 
-    /** A header that is intact, made from the one there is: claims nothing but what is before the segment as synced. */
+    /** Builds a valid header from the existing one. It declares only the data before this segment as synced. */
     public byte[] rebuiltHeader(long journalId, int newLength, long previousEnd) {
         ByteBuffer bytes = allocate(HEADER_LENGTH).put(0, header, 0, HEADER_LENGTH);
         return header(bytes, journalId, base, newLength, previousEnd);
     }
 
-    /** The header of a segment of which nothing is left. */
+    /** Builds a header for a missing segment. */
     public static byte[] header(long journalId, long base, int length, long previousEnd) {
         ByteBuffer bytes = allocate(HEADER_LENGTH).putLong(FORMER_BASE_OFFSET, NO_FORMER_BASE);
         return header(bytes, journalId, base, length, previousEnd);
@@ -151,16 +150,16 @@ public final class SegmentFile implements Closeable {
     }
 
     /**
-     * The record at a position.
+     * Reads the record at a position.
      *
-     * @return its header and body, valid until the next read; null if no valid record of this journal is there
+     * @return its header and body, valid until the next read; null if there is no valid record of this journal
      */
     ByteBuffer record(long journalId, long position) throws IOException {
         ByteBuffer record = candidate(position);
         return record != null && record.getInt(0) == recordChecksum(journalId, position, record) ? record : null;
     }
 
-    /** What would be a record if its checksum were right, else null. */
+    /** Returns the record at a position without verifying its checksum, or null if its header is implausible. */
     private ByteBuffer candidate(long position) throws IOException {
         long offset = position - base;
         if (offset < HEADER_LENGTH || offset + RECORD_HEADER_LENGTH > length) {
@@ -181,9 +180,9 @@ public final class SegmentFile implements Closeable {
     }
 
     /**
-     * Finds out from the records which id the journal has, or one that makes the same checksums.
+     * Derives from the records the journal id, or one that yields the same checksums.
      *
-     * @return null if there are no two records, one behind the other, that agree
+     * @return null if no two consecutive records yield the same id
      */
     public Long solveJournalId() throws IOException {
         JournalIdSolver solver = new JournalIdSolver();
@@ -223,7 +222,7 @@ public final class SegmentFile implements Closeable {
         return end;
     }
 
-    /** @return where in the window the range begins */
+    /** @return the index in the window at which the range starts */
     private int require(long offset, int count) throws IOException {
         if (offset < windowOffset || offset + count > windowOffset + window.limit()) {
             if (count > window.capacity()) {

@@ -1,10 +1,10 @@
 package io.epona.broker.inspect;
 
 /**
- * A record that holds a message, and where the message was sent to.
+ * The location of a message's record, and the message's destination.
  *
- * @param destination null if the message does not say it
- * @param recordLength how much of the log the record takes
+ * @param destination null if the message has none
+ * @param recordLength the size of the record
  */
 record SentMessage(String destination, boolean isToQueue, long position, int recordLength) {
     static SentMessage of(EffectDescription effect, long position, int recordLength) {

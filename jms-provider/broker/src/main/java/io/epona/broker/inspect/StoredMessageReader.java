@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** Describes messages as they are stored: their headers, and of the body its kind and length. */
+/** Describes a stored message: its headers, and the kind and size of its body. */
 final class StoredMessageReader {
     private final boolean withBodies;
 

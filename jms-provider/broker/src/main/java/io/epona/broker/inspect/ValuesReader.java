@@ -13,15 +13,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Reads properties and the bodies of maps and streams as values that carry their types: {@code {"int": 5}}. Nothing in the
- * bytes is trusted.
+ * Decodes properties and map and stream bodies into typed values such as {@code {"int": 5}}. The input is untrusted.
  */
 final class ValuesReader {
     private ValuesReader() {}
 
     private record Entry(String name, Map<String, Object> value) {}
 
-    /** The values by name, in their order; null if the bytes are not what they should be. */
+    /** The values by name, in order; null if the encoding is malformed. */
     static Map<String, Object> named(byte[] encoded) {
         List<Entry> entries = entries(encoded);
         if (entries == null) {
@@ -36,7 +35,7 @@ final class ValuesReader {
         return values;
     }
 
-    /** The values in their order; null if the bytes are not what they should be. */
+    /** The values in order; null if the encoding is malformed. */
     static List<Object> unnamed(byte[] encoded) {
         List<Entry> entries = entries(encoded);
         return entries == null
@@ -61,7 +60,7 @@ final class ValuesReader {
             }
             return decoder.limit() == encoded.length ? entries : null;
         } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException e) {
-            // What a faulty client encoded is kept as it is.
+            // Malformed values from a faulty client are kept unchanged.
             return null;
         }
     }
@@ -91,7 +90,7 @@ final class ValuesReader {
         };
     }
 
-    /** JSON has no numbers for what is infinite or none. */
+    /** JSON has no numbers for infinity and NaN. */
     private static Object fraction(Number value) {
         return Double.isFinite(value.doubleValue()) ? value : value.toString();
     }

@@ -12,25 +12,24 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Reads a journal without what damage has left of a transaction. An inspection takes the records behind a damaged place
- * for a group of their own; if they end with a commit and nothing says that the group begins there, its beginning may be
- * what was damaged. Such a group is lost with the place, as a whole. Any number of reads; not thread-safe.
+ * Reads a journal, omitting the remains of damaged transactions. An inspection treats the records after a damaged range
+ * as a group of their own. If they end with a commit and nothing marks the start of the group, its first records may be
+ * the damaged ones, so the whole group is reported as lost. Supports repeated reads. Not thread-safe.
  */
 public final class WholeGroups {
     private final JournalInspection inspection;
     private final TreeMap<Long, Long> partial = new TreeMap<>();
     private JournalEnd end;
 
-    /** Reads through this inspection. */
     public WholeGroups(JournalInspection inspection) {
         this.inspection = inspection;
     }
 
     /**
-     * Reads all records, a second time if the first one shows that groups have to be left out.
+     * Reads all records, and does so again if the first pass finds groups to omit.
      *
-     * @param visitors makes the visitor of a read
-     * @return the visitor that has seen all; earlier ones are to be forgotten
+     * @param visitors creates the visitor for each pass
+     * @return the visitor of the final pass; earlier ones must be discarded
      */
     public <V extends JournalVisitor> V read(Supplier<V> visitors) throws IOException {
         V visitor = visitors.get();
@@ -43,7 +42,7 @@ public final class WholeGroups {
         return visitor;
     }
 
-    /** Where the log ended when it was last read. */
+    /** The end of the log at the last read. */
     public JournalEnd end() {
         return end;
     }

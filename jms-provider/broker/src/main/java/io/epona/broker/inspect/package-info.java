@@ -1,7 +1,6 @@
 /**
- * What a journal says, for tools: {@link io.epona.broker.inspect.EffectReader} turns a record into names and values,
- * {@link io.epona.broker.inspect.ContentTally} adds them up to what a restart would find, and
- * {@link io.epona.broker.inspect.MessageReader} takes a stored message apart. Reads only; each object belongs to one
- * thread.
+ * Read-only decoding of a journal for tools. {@link io.epona.broker.inspect.EffectReader} decodes a record into names
+ * and values, {@link io.epona.broker.inspect.ContentTally} computes what a restart would recover, and {@link
+ * io.epona.broker.inspect.MessageReader} decodes a stored message for export. Each object is confined to one thread.
  */
 package io.epona.broker.inspect;

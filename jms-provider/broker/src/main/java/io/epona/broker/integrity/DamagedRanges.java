@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The stretches of the log that are known to be damaged. Each is logged and counted once per run. Event loop only. */
+/** The ranges of the log that are known to be damaged. Each is logged and counted once per run. Event loop only. */
 final class DamagedRanges {
     private static final Logger LOGGER = LoggerFactory.getLogger(DamagedRanges.class);
 
@@ -18,7 +18,7 @@ final class DamagedRanges {
     private final Runnable onNew;
     private final TreeMap<Long, Range> byStart = new TreeMap<>();
 
-    /** @param isOfDisk whether the bytes changed after they were written, and not before */
+    /** @param isOfDisk whether the bytes changed after they were written rather than before */
     record Range(long end, boolean isOfDisk) {}
 
     DamagedRanges(Journal journal, DamageReports reports, Runnable onNew) {
@@ -27,13 +27,13 @@ final class DamagedRanges {
         this.onNew = onNew;
     }
 
-    /** The known range that a position lies in, null if there is none. */
+    /** The known range that contains a position, or null. */
     Range at(long position) {
         Map.Entry<Long, Range> before = byStart.floorEntry(position);
         return before != null && position < before.getValue().end() ? before.getValue() : null;
     }
 
-    /** Reads the record at a position once more, and notes how far the damage reaches if there is any; whether that is news. */
+    /** Rereads the record at a position and notes the extent of any damage. Returns whether the damage is new. */
     boolean examine(long position) {
         byStart.headMap(journal.oldestPosition()).clear();
         if (position < journal.oldestPosition() || at(position) != null) {

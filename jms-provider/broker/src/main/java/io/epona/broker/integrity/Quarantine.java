@@ -25,10 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the messages that were {@linkplain DamageReports reported} as damaged to the quarantine queue, in a task of its own. The
- * copy and the removal are one group of records, so a crash leaves a message in one of the two places.
+ * Moves messages that were {@linkplain DamageReports reported} as damaged to the quarantine queue, in a separate task.
+ * The copy and the removal are one atomic group, so a crash leaves a message in exactly one of the two queues.
  *
- * <p>A message in flight stays: its consumer got it intact, and it is found again if it comes back. Event loop only.
+ * <p>An in-flight message stays: its consumer received it intact, and the damage is found again if it is requeued.
+ * Event loop only.
  */
 public final class Quarantine {
     private static final Logger LOGGER = LoggerFactory.getLogger(Quarantine.class);
@@ -49,7 +50,7 @@ public final class Quarantine {
     private boolean isScheduled;
     private boolean isSearchDue;
 
-    /** @param requestCheckpoint makes sure that the next start does not have to read the log as it is now */
+    /** @param requestCheckpoint ensures that the next startup does not have to read the damaged log */
     public Quarantine(
             BrokerState state,
             IndexedLog log,
@@ -69,7 +70,7 @@ public final class Quarantine {
         log.onDamage(reports::report);
     }
 
-    /** Acts on reports from now on, and on those that came before. */
+    /** Starts processing reports, including earlier ones. */
     public void begin() {
         reports.onReport(() -> schedule(0));
         if (hasWork()) {
@@ -110,7 +111,7 @@ public final class Quarantine {
         loop.requestCycle();
     }
 
-    /** A damaged record does not reliably say whose it is, so this looks at all entries. It reads no message. */
+    /** A damaged record does not reliably identify its queues, so this scans all entries. It reads no message. */
     private void reportEntriesInRanges() {
         Destinations destinations = state.destinations();
         Set<MessageQueue> queues = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -126,7 +127,7 @@ public final class Quarantine {
         }
     }
 
-    /** Deals with one report, if there is any; false if the disk has no room for it. */
+    /** Processes one report, if there is any. Returns false if the disk has no space for it. */
     private boolean moveNext() {
         List<DamageReports.Orphan> orphans = reports.orphans();
         if (!orphans.isEmpty()) {
@@ -161,7 +162,7 @@ public final class Quarantine {
 
     private boolean move(MessageQueue queue, EntryChunk chunk, int index) {
         long position = chunk.position(index);
-        // Other subscriptions, and neighbours in the log, may be affected, too.
+        // Other subscriptions and adjacent records may be affected too.
         isSearchDue |= ranges.examine(position);
         if (chunk.isInFlight(index)) {
             return true;
@@ -185,12 +186,12 @@ public final class Quarantine {
         return true;
     }
 
-    /** To quarantine the message would be replicated, and would take the intact copies of the other nodes with it. */
+    /** Quarantining the message would be replicated, and would remove the intact copies on the other nodes. */
     private void failOverIfReplicated(long position) {
         DamagedRanges.Range range = ranges.at(position);
         if (journal.isReplicated() && range != null && range.isOfDisk()) {
             throw JournalFailedException.damage(
-                    "a message is damaged on this node's disk, and another node takes over: position=" + position);
+                    "message is damaged on this node's disk, failing over to another node: position=" + position);
         }
     }
 

@@ -15,15 +15,15 @@ import java.util.Map;
 /**
  * What the quarantine queue keeps of a damaged message.
  *
- * @param origin the queue that had it, null for none
- * @param position of its record, negative if it was in memory
- * @param bytes what is left of it
+ * @param origin the queue that contained it, null for none
+ * @param position the position of its record, negative if it was in memory
+ * @param bytes the damaged bytes
  */
 record QuarantineRecord(QueueName origin, long position, byte[] bytes) {
-    /** Anything longer is more likely the result of the damage than an id. */
+    /** A longer id is more likely a result of the damage. */
     private static final int MAX_ID_LENGTH = 256;
 
-    /** An intact bytes message with the damaged bytes as its body. */
+    /** Encodes an intact bytes message with the damaged bytes as its body. */
     StoredMessage encode(long number, long nowMs) {
         Map<String, Object> properties = new LinkedHashMap<>();
         if (origin != null) {
@@ -48,7 +48,7 @@ record QuarantineRecord(QueueName origin, long position, byte[] bytes) {
         }
     }
 
-    /** The id as far as the bytes still tell it, else empty. */
+    /** The message id if it can still be decoded, otherwise empty. */
     String messageId() {
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);

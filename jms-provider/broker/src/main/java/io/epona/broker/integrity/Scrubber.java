@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the whole log once a day at a limited rate, and reports the damage that it finds. It works in short steps, and has one
+ * Verifies the whole log once a day at a limited rate, and reports any damage. Works in short steps, and keeps only a
  * timer and no buffer between passes. Event loop only.
  */
 public final class Scrubber {
@@ -22,7 +22,7 @@ public final class Scrubber {
     private static final long FIRST_DELAY_MS = 5_000;
 
     private static final long INTERVAL_MS = TimeUnit.DAYS.toMillis(1);
-    /** As much as a cursor reads in one system call. */
+    /** The size that a cursor reads in one system call. */
     private static final int STEP_LENGTH = 256 * 1024;
 
     private final Journal journal;
@@ -61,7 +61,7 @@ public final class Scrubber {
 
     private void step() {
         if (cursor.position() < journal.oldestPosition()) {
-            // Compaction has overtaken the scrub, and checked what it copied.
+            // Compaction has overtaken the scrubber, and has verified what it copied.
             moveTo(journal.oldestPosition());
         }
         long start = cursor.position();
@@ -78,7 +78,7 @@ public final class Scrubber {
         }
     }
 
-    /** Returns whether the pass goes on behind the limit. */
+    /** Returns whether the pass continues after the limit. */
     private boolean check(long limit) {
         try {
             while (cursor.position() < limit) {
@@ -91,7 +91,7 @@ public final class Scrubber {
             }
         } catch (JournalFailedException e) {
             JournalSegment segment = journal.segment(cursor.position());
-            LOGGER.error("scrub skips a file that it cannot read: file={} cause={}", segment.file(), e.toString(), e);
+            LOGGER.error("scrubber skipped an unreadable file: file={} cause={}", segment.file(), e.toString(), e);
             reports.countDamagedRecord();
             moveTo(segment.basePosition() + segment.length());
         }

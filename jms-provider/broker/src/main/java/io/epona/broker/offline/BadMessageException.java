@@ -1,6 +1,6 @@
 package io.epona.broker.offline;
 
-/** Fields do not make a message; the text says which one and why. */
+/** Thrown when imported fields do not form a valid message. The text names the field and the reason. */
 public final class BadMessageException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -24,9 +24,8 @@ import java.util.function.LongConsumer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Appends the records that it visits to a fresh journal: type, version, body, time, groups and order stay as they are.
- * What is left out because it is damaged may have said what a queue is; as far as the messages in it tell, that is said
- * again.
+ * Appends the records it visits to a new journal, preserving type, version, body, timestamp, groups and order. If a
+ * queue's creation record is damaged, it is reconstructed from the queue's messages where possible.
  */
 public final class JournalCopy implements JournalVisitor, AutoCloseable {
     private final ContentTally content;
@@ -40,11 +39,11 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
     private long recordCount;
 
     /**
-     * Starts the journal.
+     * Creates the new journal.
      *
-     * @param directory for its segments; empty or missing
-     * @param content of the journal that is to be copied
-     * @param onPosition is told where each record was that has been copied
+     * @param directory for its segments; must be empty or missing
+     * @param content the summary of the journal to copy
+     * @param onPosition receives the original position of each copied record
      */
     public JournalCopy(Path directory, ContentTally content, LongConsumer onPosition) throws JournalOpenException {
         this.content = content;
@@ -56,7 +55,7 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
         effects.open(output.journal());
     }
 
-    /** Says again what the log does not say of a queue that has messages; before the first record. */
+    /** Reconstructs the missing creation records of queues that have messages. Call before the first record. */
     public void restoreNames() {
         Set<Long> topics = new HashSet<>();
         boolean hasNameless = false;
@@ -64,11 +63,11 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
             if (queue.isNamed() && queue.isSubscription()) {
                 restoreTopic(queue, topics);
             } else if (!queue.isNamed() && queue.name() != null && isFree(queue.name())) {
-                notes.add("queue is named after the messages in it: number=" + queue.queue() + " name=" + queue.name());
+                notes.add("queue name was restored from its messages: number=" + queue.queue() + " name=" + queue.name());
                 effects.destinationCreated((int) queue.queue(), true, queue.name());
                 recordCount++;
             } else if (!queue.isNamed() && queue.liveCount() > 0) {
-                notes.add("messages are in a queue or subscription of which nothing is known: number=" + queue.queue()
+                notes.add("messages belong to an unknown queue or subscription: number=" + queue.queue()
                         + " topic=" + content.topicOf(queue) + " messages=" + queue.liveCount());
                 hasNameless = true;
             }
@@ -92,30 +91,30 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
         }
         String name = subscription.topicOfMessages();
         if (name == null) {
-            notes.add("subscription is left out, because its topic is not known: "
+            notes.add("subscription is omitted because its topic is unknown: "
                     + content.nameOf(subscription.queue()));
             leftOut.add(subscription.queue());
         } else {
-            notes.add("topic is named after the messages of a subscription: number=" + topic + " name=" + name);
+            notes.add("topic name was restored from a subscription's messages: number=" + topic + " name=" + name);
             effects.destinationCreated((int) topic, false, name);
             recordCount++;
             restored.add(topic);
         }
     }
 
-    /** A queue without a name must not become another's. */
+    /** Prevents the number of an unknown queue from being assigned to a new one. */
     private void reserveNumbers() {
         long last = content.queues().stream().mapToLong(QueueTally::queue).max().orElse(0);
         effects.numbersGiven(0, (int) last);
         recordCount++;
     }
 
-    /** What was put right, or could not be, in one line each. */
+    /** One line for each problem that was repaired or could not be repaired. */
     public List<String> notes() {
         return notes;
     }
 
-    /** Records that have been appended. */
+    /** The number of records appended. */
     public long recordCount() {
         return recordCount;
     }
@@ -143,7 +142,7 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
     }
 
     private boolean isLeftOut(RecordView view) {
-        // Such a record is always a group of its own, so no group loses its end.
+        // Such a record is always its own group, so omitting it leaves no group open.
         return view.endsGroup()
                 && !leftOut.isEmpty()
                 && leftOut.contains(new SubscriptionCreatedDecoder()
@@ -162,20 +161,20 @@ public final class JournalCopy implements JournalVisitor, AutoCloseable {
 
     @Override
     public void onBatch(RecordView view, long syncedPosition) {
-        // The copy gets batches of its own.
+        // The copy has its own batches.
     }
 
     @Override
     public void onDamage(JournalDamage damage) {
-        // What is damaged is left out.
+        // Damaged records are omitted.
     }
 
     @Override
     public void onLost(RecordView view, boolean isIntact) {
-        // So is what belongs to a group that is not whole.
+        // The records of an incomplete group are omitted.
     }
 
-    /** Makes the copy durable and closes it in good order. */
+    /** Syncs and closes the copy. */
     @Override
     public void close() {
         output.close();

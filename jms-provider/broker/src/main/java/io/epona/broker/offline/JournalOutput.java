@@ -11,7 +11,7 @@ import io.epona.journal.SegmentJournal;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** A journal that is written as fast as its disk takes it, by one thread that has nothing else to do than to wait. */
+/** Writes a journal as fast as the disk allows, from a single thread that blocks on it. */
 final class JournalOutput implements AutoCloseable {
     private static final long STEP_LENGTH = 4L * 1024 * 1024;
     private static final long TIMEOUT_MS = 300_000;
@@ -29,15 +29,15 @@ final class JournalOutput implements AutoCloseable {
     }
 
     /**
-     * Opens a journal, or starts one.
+     * Opens or creates a journal.
      *
-     * @param onRecovered is given every record that is there
+     * @param onRecovered receives every existing record
      */
     static JournalOutput open(JournalConfig config, RecordHandler onRecovered) throws JournalOpenException {
         return new JournalOutput(config, config.level(), onRecovered);
     }
 
-    /** Starts a journal that nobody relies on before it is closed: only {@link #close} waits for an fsync. */
+    /** Creates a journal that is not used before it is closed, so only {@link #close} waits for an fsync. */
     static JournalOutput openSyncedOnClose(JournalConfig config) throws JournalOpenException {
         return new JournalOutput(config, DurabilityLevel.OS, view -> {});
     }
@@ -46,20 +46,20 @@ final class JournalOutput implements AutoCloseable {
         return journal;
     }
 
-    /** Whether so much has been appended since the last {@link #sync} that it is time for another. */
+    /** Whether enough has been appended since the last {@link #sync} that another is due. */
     boolean isStepDone() {
         return journal.appendPosition() - stepPosition >= STEP_LENGTH;
     }
 
-    /** Ends a batch: what follows is written with a time of its own. */
+    /** Ends the batch, so that the following records get their own timestamp. */
     void flush() {
         journal.flush(level);
     }
 
     /**
-     * Waits until all complete groups are durable, at the level that the journal was opened with.
+     * Waits until all complete groups are durable at the journal's level.
      *
-     * @throws IOException if the disk takes too long
+     * @throws IOException if the wait times out
      * @throws JournalFailedException if the journal has failed
      */
     void sync() throws IOException {
@@ -74,7 +74,7 @@ final class JournalOutput implements AutoCloseable {
         journal.close();
     }
 
-    /** Hears of the disk on the journal's thread and tells the one that waits. */
+    /** Receives durability callbacks on the journal's writer thread and wakes the waiting thread. */
     private static final class Progress implements DurabilityListener {
         private Throwable failure;
 
@@ -97,13 +97,13 @@ final class JournalOutput implements AutoCloseable {
                 }
                 long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
                 if (remainingMs <= 0) {
-                    throw new IOException("disk takes too long: waitedMs=" + TIMEOUT_MS);
+                    throw new IOException("journal write timed out: waitedMs=" + TIMEOUT_MS);
                 }
                 try {
                     wait(remainingMs);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    throw new IOException("interrupted while the disk was waited for", e);
+                    throw new IOException("interrupted while waiting for the disk", e);
                 }
             }
         }

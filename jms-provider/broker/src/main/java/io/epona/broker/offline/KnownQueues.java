@@ -7,7 +7,7 @@ import io.epona.journal.RecordView;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The destinations and subscriptions that a journal tells of, and the last numbers that were given. */
+/** The destinations and subscriptions in a journal, and the highest numbers assigned. */
 final class KnownQueues implements RecordHandler {
     private final EffectReader reader = new EffectReader(false);
     private final Map<String, Integer> queues = new HashMap<>();
@@ -71,7 +71,7 @@ final class KnownQueues implements RecordHandler {
     }
 
     private void noteNumbers(EffectDescription effect) {
-        // What a removal names was added before, but the record that did may be gone.
+        // A removed message was added earlier, but that record may have been compacted away.
         effect.messageNumbers().forEach(number -> lastMessage = Math.max(lastMessage, number));
         effect.queueNumbers().forEach(number -> lastNumber = Math.max(lastNumber, number));
     }
@@ -80,7 +80,7 @@ final class KnownQueues implements RecordHandler {
         subscriptions.put(new Key(clientId, name), subscription);
     }
 
-    /** Effects that this version does not know: with them there may be numbers that it does not see. */
+    /** The number of effects that this version cannot read. They may contain numbers that it has missed. */
     long unknownCount() {
         return unknownCount;
     }

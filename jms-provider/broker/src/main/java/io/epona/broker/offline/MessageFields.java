@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Fields of a message by name, each of which must have the type that it is asked for as. Not thread-safe. */
+/** Type-checked access to the fields of an imported message. Not thread-safe. */
 final class MessageFields {
     private final Map<String, Object> fields;
     private final Set<String> asked = new HashSet<>();
 
-    /** @param fields texts, longs, truth values, lists, and maps of such with texts as keys; null counts as absent */
+    /** @param fields strings, longs, booleans, lists, and string-keyed maps of these; null counts as absent */
     MessageFields(Map<String, Object> fields) {
         this.fields = fields;
     }
 
-    /** The names of the fields that nobody has asked for. */
+    /** The names of the fields that were never read. */
     Set<String> unknown() {
         Set<String> unknown = new TreeSet<>(fields.keySet());
         unknown.removeAll(asked);

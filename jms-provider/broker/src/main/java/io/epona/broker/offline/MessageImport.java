@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Puts messages into the journal of a broker that does not run, just as if it had received them, with new numbers. Creates
- * the queues, topics and durable subscriptions that are missing. Holds the journal's lock until it is closed; waits for
- * the disk as it goes. Not thread-safe.
+ * Appends messages to the journal of a stopped broker as if it had received them, with new numbers. Creates missing
+ * queues, topics and durable subscriptions. Holds the journal's lock until it is closed, and blocks on the disk. Not
+ * thread-safe.
  */
 public final class MessageImport implements AutoCloseable {
     private static final Origin NO_ORIGIN = new Origin(0, 0);
@@ -40,11 +40,11 @@ public final class MessageImport implements AutoCloseable {
     }
 
     /**
-     * Opens a journal and reads all of it, or starts one.
+     * Opens and reads a journal, or creates one.
      *
-     * @param directory the one that holds the segments
-     * @throws io.epona.journal.JournalLockedException if a broker, or another tool, holds it
-     * @throws JournalOpenException if it cannot be opened
+     * @param directory the directory of the segments
+     * @throws io.epona.journal.JournalLockedException if a broker or another tool holds the lock
+     * @throws JournalOpenException if the journal cannot be opened
      * @throws IllegalStateException if a newer version wrote it
      */
     public static MessageImport open(Path directory) throws JournalOpenException {
@@ -58,10 +58,10 @@ public final class MessageImport implements AutoCloseable {
     }
 
     /**
-     * Adds a message; it is durable once {@link #durableCount} includes it.
+     * Adds a message, which is durable once {@link #durableCount} includes it.
      *
-     * @return false if nothing was done, because it is of a topic and no subscription is to have it
-     * @throws BadMessageException if a subscription of that name is one to another topic
+     * @return false if it was skipped because it is a topic message without subscriptions
+     * @throws BadMessageException if a subscription of that name belongs to another topic
      * @throws JournalFailedException if the journal has failed
      */
     public boolean add(PortableMessage imported) throws BadMessageException, IOException {
@@ -113,7 +113,7 @@ public final class MessageImport implements AutoCloseable {
                     target.name(),
                     target.selector()));
         } else if (topic == null || topic != subscription.topic()) {
-            throw new BadMessageException("durable subscription is one to another topic: clientId=" + target.clientId()
+            throw new BadMessageException("durable subscription belongs to another topic: clientId=" + target.clientId()
                     + " name=" + target.name() + " topic=" + topicName);
         }
         return subscription.queue();
@@ -125,14 +125,14 @@ public final class MessageImport implements AutoCloseable {
         if (deliveryCounts.stream().allMatch(count -> count == 0)) {
             effects.messageAdded(known.nextMessage(), NO_ORIGIN, targets, false, stored, true);
         } else {
-            // Only the effect of a copy says how often a message was delivered.
+            // Only the relocation effect carries delivery counts.
             duesMs.clear();
             targets.forEach(target -> duesMs.addLong(0));
             effects.messageRelocated(known.nextMessage(), false, targets, deliveryCounts, duesMs, stored);
         }
     }
 
-    /** Waits until all that was added is durable. */
+    /** Waits until all added messages are durable. */
     public void sync() throws IOException {
         output.sync();
         durableCount = appendedCount;
@@ -143,7 +143,7 @@ public final class MessageImport implements AutoCloseable {
         return durableCount;
     }
 
-    /** Makes durable what was added, and releases the journal. */
+    /** Syncs the added messages and releases the journal. */
     @Override
     public void close() {
         output.close();

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Makes messages out of the fields of the export format. Not thread-safe. */
+/** Encodes messages from the fields of the export format. Not thread-safe. */
 public final class MessageWriter {
     private static final String QUEUE = "queue://";
     private static final String TOPIC = "topic://";
@@ -33,16 +33,16 @@ public final class MessageWriter {
     private final Set<String> unknown = new TreeSet<>();
 
     /**
-     * Makes a message.
+     * Encodes a message.
      *
-     * @param line texts, longs, truth values, lists, and maps of such; text also for numbers with a fraction
-     * @throws BadMessageException if the fields make no message
+     * @param line strings, longs, booleans, lists, and maps of these; fractional numbers are strings
+     * @throws BadMessageException if the fields do not form a valid message
      */
     public PortableMessage write(Map<String, Object> line) throws BadMessageException {
         MessageFields fields = new MessageFields(line);
         String destination = destination("destination", fields.requiredText("destination"));
         boolean isQueue = destination.startsWith(QUEUE);
-        // The number belongs to the journal that the message comes from.
+        // Ignored: the number belongs to the source journal.
         fields.has("number");
         Options options = new Options(
                 fields.truth("persistent", true),
@@ -59,7 +59,7 @@ public final class MessageWriter {
                 destination.substring(QUEUE.length()), isQueue, subscriptions, deliveryCount, options, encoded);
     }
 
-    /** The names of the fields that no message made so far should have had. */
+    /** The names of all unrecognized fields seen so far. */
     public Set<String> unknownFields() {
         return unknown;
     }
@@ -103,7 +103,7 @@ public final class MessageWriter {
                 Selector.parse(selector);
             }
         } catch (SelectorSyntaxException e) {
-            throw new BadMessageException("selector is wrong: " + e.getMessage());
+            throw new BadMessageException("selector is invalid: " + e.getMessage());
         }
         boolean isShared = fields.truth("shared", false);
         boolean isNoLocal = fields.truth("noLocal", false);
@@ -202,7 +202,7 @@ public final class MessageWriter {
                 .filter(kind -> kind != BodyKind.NULL_VAL)
                 .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(name))
                 .findFirst()
-                .orElseThrow(() -> new BadMessageException("kind of a body is unknown: bodyKind=" + name));
+                .orElseThrow(() -> new BadMessageException("body kind is unknown: bodyKind=" + name));
     }
 
     /** @return null if there is none */

@@ -3,13 +3,13 @@ package io.epona.broker.offline;
 import java.util.List;
 
 /**
- * A message as it is stored and sent, and where it belongs.
+ * An encoded message to import, and its targets.
  *
- * @param destination name of the queue or topic
- * @param subscriptions of a topic that are to have it; for a queue none
- * @param deliveryCount how often it was delivered from the queue before
- * @param options what the broker has to know of it
- * @param encoded template 100 of the wire protocol, headers, properties and body
+ * @param destination the name of the queue or topic
+ * @param subscriptions the topic's subscriptions that receive it; empty for a queue
+ * @param deliveryCount its previous deliveries from the queue
+ * @param options the headers that the broker acts on
+ * @param encoded headers, properties and body, as template 100 of the wire protocol
  */
 public record PortableMessage(
         String destination,
@@ -19,6 +19,6 @@ public record PortableMessage(
         Options options,
         byte[] encoded) {
 
-    /** With which options it would be sent anew; the expiration in milliseconds since 1970, 0 for never. */
+    /** The send options of the message. The expiration is in epoch milliseconds, 0 for never. */
     public record Options(boolean isPersistent, int priority, long expirationMs) {}
 }

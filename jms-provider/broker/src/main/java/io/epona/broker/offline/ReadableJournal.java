@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A journal that can be inspected even if its segments do not make one log. It is read where it is if it can be, else
- * through a staging directory elsewhere, which is deleted when this is closed. Used by one thread.
+ * Opens a journal for inspection even if its segments do not form a valid log. Reads it in place if possible, otherwise
+ * through a staging directory that is deleted on close. Confined to one thread.
  */
 public final class ReadableJournal implements Closeable {
     private final JournalInspection inspection;
@@ -30,9 +30,9 @@ public final class ReadableJournal implements Closeable {
     /**
      * Opens the journal.
      *
-     * @param directory the one that holds the segments; it is only read
-     * @param elsewhere where a staging directory may be made; null for the system's temporary directory
-     * @throws JournalOpenException if there is no journal, or it cannot be read even so
+     * @param directory the directory of the segments, which is only read
+     * @param elsewhere the parent for a staging directory; null for the system's temporary directory
+     * @throws JournalOpenException if there is no journal, or it is unreadable even with staging
      */
     public static ReadableJournal open(Path directory, Path elsewhere) throws IOException, JournalOpenException {
         try {
@@ -69,22 +69,21 @@ public final class ReadableJournal implements Closeable {
         Files.delete(directory);
     }
 
-    /** Reads the records. */
     public JournalInspection inspection() {
         return inspection;
     }
 
-    /** Where the files are that the inspection reads. */
+    /** The directory that the inspection reads. */
     public Path directory() {
         return directory;
     }
 
-    /** What is wrong with the segments as such, before any record is read. */
+    /** The damage to the segment files themselves, found before any record is read. */
     public List<JournalDamage> damages() {
         return staging == null ? List.of() : staging.damages();
     }
 
-    /** The names of the files of missing segments, of which the inspection knows nothing better than that they are empty. */
+    /** The file names of missing segments, which the inspection sees as empty. */
     public Set<String> missing() {
         return staging == null ? Set.of() : staging.missing();
     }

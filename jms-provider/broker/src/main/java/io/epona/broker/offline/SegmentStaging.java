@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes a log that an inspection can read out of segments that do not make one: in a directory of its own there are links
- * to the segments that are sound, copies with a new header of those whose header is damaged, and headers without records
- * for those that are missing. The original is only read. Used once, by one thread.
+ * Builds an inspectable log from segments that do not form a valid one. The staging directory gets links to intact
+ * segments, copies with a rebuilt header for damaged headers, and empty segments for missing ones. The original is only
+ * read. Used once, by one thread.
  */
 public final class SegmentStaging {
     private static final Pattern FILE_NAME = Pattern.compile("[0-9a-f]{16}\\.epj");
@@ -46,12 +46,14 @@ public final class SegmentStaging {
         this.staging = staging;
     }
 
-    /** What is wrong with the segments as such: headers that were made anew, files that are missing or were left out. */
+    /** The damage to the segment files: rebuilt headers, and missing or omitted files. */
     public List<JournalDamage> damages() {
         return damages;
     }
 
-    /** The names of the files of missing segments; what an inspection says of them is that they are missing. */
+    /**
+     * The file names of missing segments. Damage that an inspection reports in them only means that they are missing.
+     */
     public Set<String> missing() {
         return missing;
     }
@@ -59,7 +61,7 @@ public final class SegmentStaging {
     /**
      * Fills the staging directory.
      *
-     * @throws IOException also if nothing is left that tells which journal the records belong to
+     * @throws IOException also if the journal id cannot be determined
      */
     public void prepare() throws IOException {
         try (Stream<Path> list = Files.list(source)) {
@@ -107,7 +109,7 @@ public final class SegmentStaging {
                 }
             }
         }
-        throw new IOException("nothing tells the id of the journal, without which no record can be checked: directory="
+        throw new IOException("cannot determine the journal id, which is needed to verify records: directory="
                 + source + " segments=" + files.size());
     }
 
@@ -115,7 +117,7 @@ public final class SegmentStaging {
         return segment.recordsEnd(id) > segment.firstRecordPosition();
     }
 
-    /** Gives files whose header says that they are another segment that one's place, if it is free. */
+    /** Assigns each misnamed file to the position in its header, unless another file has that position. */
     private void rename() throws IOException {
         TreeMap<Long, Path> misnamed = new TreeMap<>();
         for (Map.Entry<Long, Path> file : Map.copyOf(files).entrySet()) {
@@ -127,14 +129,14 @@ public final class SegmentStaging {
                     files.remove(file.getKey());
                     misnamed.put(segment.headerBase(), file.getValue());
                     String name = name(segment.headerBase());
-                    report("segment has another's name: expected=" + name, file.getKey(), file.getKey());
+                    report("segment file has the wrong name: expected=" + name, file.getKey(), file.getKey());
                 }
             }
         }
         misnamed.forEach(files::putIfAbsent);
     }
 
-    /** The newest file, if its segment has not begun: it is no part of the log, and nothing in it was ever confirmed. */
+    /** Omits the newest file if it is only preallocated: it is not part of the log, and nothing in it was confirmed. */
     private void leaveOutNext() throws IOException {
         if (files.isEmpty()) {
             return;
@@ -176,8 +178,8 @@ public final class SegmentStaging {
         if (segment.isHeaderIntact() && !isOverlong && isContinued) {
             Files.createSymbolicLink(staged, file.toRealPath());
         } else {
-            String was = segment.isHeaderIntact() ? "does not fit the others" : "is damaged";
-            report("segment header " + was + ", made anew: length=" + length, base, base + SegmentFile.HEADER_LENGTH);
+            String was = segment.isHeaderIntact() ? "is inconsistent with the other segments" : "is damaged";
+            report("segment header " + was + ", rebuilt: length=" + length, base, base + SegmentFile.HEADER_LENGTH);
             Files.copy(file, staged);
             overwriteHeader(staged, segment.rebuiltHeader(journalId, length, isFirst ? base : previousEnd));
         }
@@ -197,7 +199,7 @@ public final class SegmentStaging {
         return (int) (isShort ? next - base : length);
     }
 
-    /** Where the records of the segment before end: as the header says if that may be believed, else where they do. */
+    /** The end of the previous segment's records: from the header if that is trustworthy, otherwise by scanning. */
     private long previousEnd(SegmentFile segment, long base) throws IOException {
         long said = segment.previousEnd();
         boolean isPossible = said >= previousFirstRecord && said <= base;
@@ -220,7 +222,7 @@ public final class SegmentStaging {
     private void fillGap(long from, long to) throws IOException {
         if (to - from > MAX_GAP_LENGTH || (to - from) % SegmentFile.LENGTH_UNIT != 0) {
             throw new IOException(
-                    "gap between segments cannot be: directory=" + source + " from=" + name(from) + " to=" + name(to));
+                    "gap between segments is implausible: directory=" + source + " from=" + name(from) + " to=" + name(to));
         }
         long base = from;
         while (base < to) {

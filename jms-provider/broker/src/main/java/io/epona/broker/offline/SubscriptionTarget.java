@@ -1,13 +1,13 @@
 package io.epona.broker.offline;
 
 /**
- * A durable subscription that is to have a message.
+ * A durable subscription that receives an imported message.
  *
- * @param clientId empty for a shared one without
- * @param selector of the subscription, should it have to be created; empty for all messages
- * @param isShared likewise, whether it may have several consumers
- * @param isNoLocal likewise, whether it does not get what its own client id sends
- * @param deliveryCount how often the message was delivered from it before
+ * @param clientId empty for a shared subscription without a client id
+ * @param selector used if the subscription has to be created; empty for all messages
+ * @param isShared used if the subscription has to be created
+ * @param isNoLocal used if the subscription has to be created
+ * @param deliveryCount the message's previous deliveries from this subscription
  */
 public record SubscriptionTarget(
         String clientId, String name, String selector, boolean isShared, boolean isNoLocal, int deliveryCount) {}

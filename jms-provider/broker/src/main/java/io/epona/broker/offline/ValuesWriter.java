@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes values that carry their types, such as {@code {"int": 5}}: properties and the bodies of maps and streams. */
+/** Encodes typed values such as {@code {"int": 5}} as properties or as a map or stream body. */
 final class ValuesWriter {
     private static final byte[] NOTHING = {};
 
@@ -39,7 +39,7 @@ final class ValuesWriter {
 
     private void add(String field, String name, Object value) throws BadMessageException {
         if (!(value instanceof Map<?, ?> map) || map.size() != 1) {
-            throw new BadMessageException("value must be an object of its type and itself: field=" + field);
+            throw new BadMessageException("value must be an object that maps its type to the value: field=" + field);
         }
         Map.Entry<?, ?> typed = map.entrySet().iterator().next();
         try {
@@ -51,7 +51,7 @@ final class ValuesWriter {
                     + ValuesEncoder.EntriesEncoder.contentHeaderLength()
                     + entry.content().length;
         } catch (ClassCastException | NullPointerException | ArithmeticException | NumberFormatException e) {
-            throw new BadMessageException("value is not of its type: field=" + field + " type=" + typed.getKey());
+            throw new BadMessageException("value does not match its type: field=" + field + " type=" + typed.getKey());
         }
     }
 
@@ -75,7 +75,7 @@ final class ValuesWriter {
             }
             case "string" -> new Entry(encodedName, ValueKind.TEXT, 0, Utf8.encode((String) value));
             case "bytes" -> new Entry(encodedName, ValueKind.BYTES, 0, MessageFields.decode(field, (String) value));
-            default -> throw new BadMessageException("type of a value is unknown: field=" + field + " type=" + type);
+            default -> throw new BadMessageException("value type is unknown: field=" + field + " type=" + type);
         };
     }
 

@@ -28,7 +28,7 @@ import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Restores prepared branches, and the outcomes of others, from the effects in the journal. */
+/** Restores prepared XA branches, and the outcomes of completed ones, from the effects in the journal. */
 public final class BranchRecovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(BranchRecovery.class);
     private static final BranchWork.Send UNKNOWN_SEND = new BranchWork.Send(null, null);
@@ -38,18 +38,16 @@ public final class BranchRecovery {
     private final Publisher publisher;
     private final PendingRecovery pending;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    /**
-     * The work of branches, by their numbers, as far as it was read; the record that a branch is prepared comes last.
-     */
+    /** The work read so far for each branch number. The prepare record of a branch comes last. */
     private final Long2ObjectHashMap<Work> works = new Long2ObjectHashMap<>();
 
     private static final class Work {
         private final BranchWork sent;
-        /** The numbers of the messages that it has consumed, by queue. */
+        /** The numbers of the messages that the branch consumed, by queue. */
         private final Map<Integer, LongArrayList> locked = new HashMap<>();
 
         private final LongArrayList larges = new LongArrayList();
-        /** Where the branch's first record is. */
+        /** The position of the branch's first record. */
         private final long position;
 
         private BranchXid xid;
@@ -60,10 +58,10 @@ public final class BranchRecovery {
         }
     }
 
-    /** Finds queues by their numbers, once all are known. */
+    /** Looks up queues by number once all are recovered. */
     @FunctionalInterface
     interface Queues {
-        /** Null if there is none any more. */
+        /** Returns null if the queue was deleted. */
         MessageQueue byNumber(int number);
     }
 
@@ -75,9 +73,9 @@ public final class BranchRecovery {
     }
 
     /**
-     * Applies one effect, if it is about branches.
+     * Applies an effect if it concerns an XA branch.
      *
-     * @return false if it is about something else
+     * @return false for any other effect
      */
     boolean apply(int type, DirectBuffer buffer, int offset, long position) {
         switch (type) {
@@ -97,7 +95,7 @@ public final class BranchRecovery {
     private Work work(long branch, long position) {
         Work work = works.get(branch);
         if (work == null || work.xid != null) {
-            // Reclaim or a checkpoint says it all again.
+            // Compaction or a checkpoint repeats all records of the branch.
             drop(branch);
             work = new Work(store.newWork(), position);
             works.put(branch, work);
@@ -201,7 +199,7 @@ public final class BranchRecovery {
     private void claim(Branch branch, long number) {
         LargeTransaction transaction = pending.claim(number);
         if (transaction == null) {
-            LOGGER.warn("messages of a transaction in doubt are lost: xid={} transaction={}", branch.xid(), number);
+            LOGGER.warn("messages of an in-doubt transaction are lost: xid={} transaction={}", branch.xid(), number);
         } else {
             branch.work().addLarge(transaction, senderOf(branch));
         }
@@ -214,7 +212,7 @@ public final class BranchRecovery {
         }
     }
 
-    /** All is known: locks what prepared branches have consumed. */
+    /** Called after the whole journal is read: locks the messages that prepared branches consumed. */
     void finish(Queues queues, long nowMs) {
         store.outcomes().finishRecovery(nowMs);
         for (Branch branch : store.all()) {

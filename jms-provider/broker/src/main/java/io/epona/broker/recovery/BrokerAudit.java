@@ -8,13 +8,13 @@ import io.epona.journal.JournalSegment.References;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Walks everything in the broker's state that holds references, for a {@link StateAudit}. */
+/** Feeds everything in the broker's state that holds references into a {@link StateAudit}. */
 public final class BrokerAudit {
     private final BrokerState state;
     private final References journal;
     private final List<MessageQueue> nameless;
 
-    /** @param nameless the queues that recovery found messages of, but no record that creates them */
+    /** @param nameless the queues for which recovery found messages but no creation record */
     public BrokerAudit(BrokerState state, References journal, List<MessageQueue> nameless) {
         this.state = state;
         this.journal = journal;
@@ -24,7 +24,7 @@ public final class BrokerAudit {
     /**
      * Returns the discrepancies, none if the state is consistent.
      *
-     * @param clients adds what connections hold
+     * @param clients adds the references that connections hold
      */
     public List<String> run(Consumer<StateAudit> clients) {
         StateAudit audit = new StateAudit(journal, state.stores().memory());
@@ -48,7 +48,7 @@ public final class BrokerAudit {
         for (Topic topic : destinations.topics()) {
             topic.ownSubscriptions().forEach(audit::addQueue);
         }
-        // Every other way to a queue must lead to one of these.
+        // Every other reference to a queue must lead to one of these.
         destinations.queues().forEach(audit::checkKnown);
         destinations.subscriptions().forEach(subscription -> audit.checkKnown(subscription.queue()));
         destinations.topics().forEach(topic -> topic.subscriptions().forEach(audit::checkKnown));

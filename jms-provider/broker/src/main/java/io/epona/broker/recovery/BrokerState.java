@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
-/** What the broker knows, and nothing of clients: the journal says all of it, and recovery fills it. */
+/** The broker's state apart from clients. It is stored in the journal and rebuilt by recovery. */
 public record BrokerState(
         Stores stores,
         Producers producers,
@@ -35,10 +35,10 @@ public record BrokerState(
         Schedules schedules,
         History history) {
     /**
-     * That of a broker that knows nothing yet.
+     * Creates an empty state.
      *
-     * @param onWork called when a queue may have something to hand out
-     * @param deadlines where messages wait for their times
+     * @param onWork called when a queue may have messages to deliver
+     * @param deadlines the timers for messages
      */
     public static BrokerState begin(
             CoreSettings settings,
@@ -66,7 +66,9 @@ public record BrokerState(
                 history);
     }
 
-    /** The journal is open and has been read: what the state refers to is kept there, and what changes it is written there. */
+    /**
+     * Called after recovery: retains the records that the state refers to, and directs further changes to the journal.
+     */
     public void open(Journal journal) {
         stores.effects().open(journal);
         history.open(journal);
@@ -80,12 +82,11 @@ public record BrokerState(
         large.retainAll();
     }
 
-    /** What writes to the journal. */
     public EffectWriter effects() {
         return stores.effects();
     }
 
-    /** The parts that have to be said again when the log loses its start, in the order in which that may be done. */
+    /** The parts that compaction must rewrite before it drops a segment, in dependency order. */
     public List<Recorded> recorded() {
         return List.of(effects().format(), destinations.records(), producers, large, branches, schedules, history);
     }

@@ -14,29 +14,34 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Writes the broker's state beside the journal from time to time, so that a start need not read all of the log. It does so
- * in steps that pass between two frames, while the state changes: whoever reads the checkpoint applies all effects since it
- * was begun, and since each of them says what is, it does not matter which of them the checkpoint contains already.
+ * Periodically writes a checkpoint of the broker's state, so that startup need not read the whole log.
+ *
+ * <p>The checkpoint is written in short steps between frames, while the state changes. Recovery applies all effects
+ * since the checkpoint began. Effects are idempotent, so it does not matter which of them the checkpoint already
+ * contains.
  */
 public final class Checkpoints {
-    /** How much of the state one step writes, in entries; a queue costs something even if it is empty. */
+    /** The budget of one step, in entries. Even an empty queue has a cost. */
     private static final int STEP_LIMIT = 16_384;
 
     private static final int QUEUE_COST = 16;
     private static final int STATEMENT_COST = 16;
 
-    /** A checkpoint is due when the log since the last one is this many times as long as that was... */
+    /** A checkpoint is due when the log has grown by this multiple of the last checkpoint's size. */
     private static final int INTERVAL_FACTOR = 4;
 
-    /** ...but not before this many segments are full... */
+    /** The minimum interval between checkpoints, in segments. */
     private static final int INTERVAL_SEGMENTS = 2;
 
-    /** ...nor, if it is not short beside these, before so many are: thousands of queues take long to write, and little room. */
+    /**
+     * The minimum interval, in segments, after a checkpoint that is not tiny: thousands of queues take little space but
+     * a long time to write.
+     */
     private static final int LONG_INTERVAL_SEGMENTS = 6;
 
     private static final int LONG_INTERVAL_FACTOR = 64;
 
-    /** How much log since the last checkpoint makes another one worth while as the broker stops. */
+    /** The log growth since the last checkpoint that justifies another one at shutdown. */
     private static final long WORTHWHILE_LENGTH = 1024 * 1024;
 
     private final Journal journal;
@@ -67,7 +72,7 @@ public final class Checkpoints {
     }
 
     /**
-     * Does one step if there is something to do.
+     * Performs one step if there is work.
      *
      * @return whether another step should follow
      */
@@ -93,7 +98,7 @@ public final class Checkpoints {
         return !isCommitted;
     }
 
-    /** Has a checkpoint written soon, so that a start does not read the log up to here, which is damaged. */
+    /** Requests a checkpoint soon, so that the next startup does not read the damaged part of the log. */
     public void request() {
         isRequested = true;
     }
@@ -136,7 +141,7 @@ public final class Checkpoints {
         }
     }
 
-    /** @return whether there are more */
+    /** @return whether more remains to be written */
     private boolean writeSome(int limit) {
         int budget = limit;
         while (statements.hasNext() && budget > 0) {
@@ -161,9 +166,8 @@ public final class Checkpoints {
     }
 
     private void commit() {
-        // A large transaction may be committed while the checkpoint is written. Its record does not say how many
-        // numbers it
-        // took.
+        // A large transaction may commit while the checkpoint is written, and its record does not say how many message
+        // numbers it used.
         writeNumbers();
         sink.flush();
         lastLength = writer.length();
@@ -172,13 +176,13 @@ public final class Checkpoints {
     }
 
     private void end() {
-        // One that failed is tried again when the next is due: until then a start takes longer, and that is all.
+        // A failed checkpoint is retried when the next one is due; until then, startup merely takes longer.
         lastPosition = position;
         writer = null;
         sink = null;
     }
 
-    /** The broker stops: writes a checkpoint that closing the journal will complete. Blocks while it is written. */
+    /** Writes a checkpoint at shutdown, which closing the journal completes. Blocks while it is written. */
     public void finish(Runnable pause) {
         if (writer != null && isCommitted && writer.isDone()) {
             end();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts references to the segments of a log that is only read. */
+/** Counts references to the segments of a log that is opened read-only. */
 final class InspectedLog implements JournalSegment.References {
     private final TreeMap<Long, JournalSegment> segments = new TreeMap<>();
     private final Long2LongCounterMap counts = new Long2LongCounterMap(0);

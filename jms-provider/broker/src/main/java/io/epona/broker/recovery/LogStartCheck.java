@@ -6,7 +6,7 @@ import io.epona.broker.store.LogStart;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
 
-/** Refuses a log whose oldest segments are missing, as in a copy that was taken while compaction ran. */
+/** Rejects a log whose oldest segments are missing, as in a copy that was taken while compaction ran. */
 final class LogStartCheck {
     private final JournalSegment oldest;
     private long missingCount;
@@ -16,10 +16,10 @@ final class LogStartCheck {
     }
 
     /**
-     * For a log that was read as a whole.
+     * Checks a log that was read in full.
      *
      * @param start see {@link LogStart#position}
-     * @param nameless queues that no record creates
+     * @param nameless the queues without a creation record
      */
     void requireStart(long start, Iterable<MessageQueue> nameless) throws JournalCorruptException {
         if (oldest.basePosition() > start) {
@@ -33,7 +33,7 @@ final class LogStartCheck {
         }
     }
 
-    /** For a log that was read from a checkpoint, which holds everything but the messages themselves. */
+    /** Checks a log that was recovered from a checkpoint, which holds everything except the messages themselves. */
     void requireMessages(Iterable<MessageQueue> queues) throws JournalCorruptException {
         queues.forEach(queue -> queue.forEachChunk(this::countMissing));
         if (missingCount > 0) {

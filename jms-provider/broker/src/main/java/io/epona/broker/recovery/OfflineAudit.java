@@ -20,10 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The result of running the broker's own recovery, and then its audit, on a journal that is only read and may be in use.
+ * The result of running the broker's recovery and audit read-only on a journal, which may be in use.
  *
- * @param isConclusive false if a running broker changed the journal under every attempt
- * @param problems why a broker would refuse the journal, or open it incomplete
+ * @param isConclusive false if a running broker changed the journal during every attempt
+ * @param problems why a broker would reject the journal or recover it incompletely
  */
 public record OfflineAudit(boolean isConclusive, List<String> problems) {
     private static final int ATTEMPTS = 5;
@@ -31,10 +31,10 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
     private static final long NOW_MS = 0;
 
     /**
-     * Blocks while the journal is read. A running broker can cause a passing problem, such as a segment that is dropped while it
-     * is read, so a problem counts only if two attempts in a row find the same.
+     * Blocks while the journal is read. A running broker can cause a transient problem, such as dropping a segment that
+     * is being read, so a problem counts only if two consecutive attempts find it.
      *
-     * @param directory holds the segments
+     * @param directory the directory of the segments
      * @throws IOException if a file cannot be read
      */
     public static OfflineAudit of(Path directory) throws IOException {
@@ -56,7 +56,7 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
         return new OfflineAudit(false, List.of());
     }
 
-    /** A broker starts from the checkpoint, but must also be able to do without it. */
+    /** A broker starts from the checkpoint, but must also be able to start without it. */
     private static List<String> attempt(Path directory) throws IOException {
         try {
             JournalInspection inspection = JournalInspection.open(directory);
@@ -66,7 +66,7 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
                 | IllegalStateException
                 | IllegalArgumentException
                 | IndexOutOfBoundsException e) {
-            // What keeps EponaBroker from starting.
+            // These exceptions would prevent EponaBroker from starting.
             return List.of(String.valueOf(e.getMessage()));
         }
     }
@@ -82,7 +82,7 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
         List<String> problems = new ArrayList<>();
         for (MessageQueue queue : recovery.nameless()) {
             if (queue.messageCount() > 0) {
-                problems.add("nobody can consume the messages of an unknown queue: number=" + queue.number()
+                problems.add("messages of an unknown queue cannot be consumed: number=" + queue.number()
                         + " messages=" + queue.messageCount() + " remedy=\"epona journal export\"");
             }
         }
@@ -103,7 +103,7 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
                 settings, new Policies(settings.destinations()), new Deadlines(), queue -> {}, () -> NOW_MS);
     }
 
-    /** Declines the checkpoint. */
+    /** Recovers from the whole log, ignoring the checkpoint. */
     private record WholeLog(Recovery recovery) implements RecoveryHandler {
         @Override
         public void onRecord(RecordView view) {

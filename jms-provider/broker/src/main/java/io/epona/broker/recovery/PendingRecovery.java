@@ -24,9 +24,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 
-/**
- * Restores large transactions from the effects in the journal: those in progress, and what others have put into queues.
- */
+/** Restores large transactions from the effects in the journal: open ones, and the messages of committed ones. */
 public final class PendingRecovery {
     private final LargeTransactions large;
     private final Publisher publisher;
@@ -37,7 +35,7 @@ public final class PendingRecovery {
     private final PackedEntries packed = new PackedEntries();
     private final EncodedMessage message = new EncodedMessage();
     private final GroupReader groups = new GroupReader();
-    /** Those that belong to prepared branches. */
+    /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
 
     public PendingRecovery(LargeTransactions large, Publisher publisher) {
@@ -46,10 +44,10 @@ public final class PendingRecovery {
     }
 
     /**
-     * Applies one effect, if it is about large transactions.
+     * Applies an effect if it concerns a large transaction.
      *
-     * @param queues finds queues by their numbers, which need not have been heard of yet
-     * @return false if it is about something else
+     * @param queues looks up queues by number, including those whose creation record has not been read yet
+     * @return false for any other effect
      */
     boolean apply(int type, DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {
         switch (type) {
@@ -147,16 +145,16 @@ public final class PendingRecovery {
         }
     }
 
-    /** A transaction belongs to a prepared branch; null if nothing is known of it. */
+    /** Marks a transaction as part of a prepared branch and returns it, or null if it is unknown. */
     LargeTransaction claim(long number) {
         claimed.add(number);
         return large.find(number);
     }
 
     /**
-     * The journal has been read.
+     * Called after the whole journal is read.
      *
-     * @param checkpointPosition transactions that only the checkpoint names were committed before this position
+     * @param checkpointPosition transactions that appear only in the checkpoint were committed before this position
      */
     void finish(long checkpointPosition) {
         large.finishRecovery(claimed, checkpointPosition);

@@ -25,42 +25,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the log short: drops its oldest segment when nothing in it is needed any more or, if the log has become long for
- * what is in it, after copying to its end what is. Works in steps that pass between two frames.
+ * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
+ * data, after copying the live data to the end. Works in short steps between frames.
  *
- * <p>What is left must be enough to start from without a checkpoint. So of the segment that goes, messages are copied, and
- * what else it says is said again: which destinations and subscriptions exist, how far producers got, who may hold messages.
+ * <p>The remaining log must suffice to recover without a checkpoint. So besides copying the segment's messages,
+ * compaction rewrites the other state recorded there: destinations, subscriptions, producer sequences, and the
+ * connections that may hold unacknowledged messages.
  */
 public final class Reclaim implements EntryVisitor {
     private static final Logger LOGGER = LoggerFactory.getLogger(Reclaim.class);
 
-    /** The log may be this many times as long as what is needed of it, and a segment longer. */
+    /** The log may grow to this multiple of its live data, plus one segment. */
     private static final int LENGTH_FACTOR = 2;
 
-    /** What is said again may take this part of a segment; beyond that it counts as what is needed of the log... */
+    /** State to rewrite counts as large if it exceeds this fraction of a segment. */
     private static final int FEW_WORDS = 64;
 
-    /** ...and is said again less often, since the log may be so many segments longer. */
+    /** The extra segments allowed if that state is large, so that it is rewritten less often. */
     private static final int SELDOM_SEGMENTS = 8;
 
-    /** Copies as much as comes in, this many times, so that it catches up however much is still needed... */
+    /** Compaction copies at this multiple of the incoming rate, so that it catches up however much is live. */
     private static final int RATE_FACTOR = 2;
 
-    /** ...within these bounds a step: the sync that takes what was copied along should not last noticeably longer. */
+    /** The bounds of one step: the copies should not noticeably prolong the fsync that includes them. */
     private static final int MIN_STEP_LENGTH = 64 * 1024;
 
     private static final int MAX_STEP_LENGTH = 1024 * 1024;
 
-    /** How much of the segment one step looks at. */
+    /** How many bytes of the segment one step scans. */
     private static final int WALK_LENGTH = 1024 * 1024;
 
-    /** How many things that are no messages one step says again. */
+    /** How many items of state other than messages one step rewrites. */
     private static final int STATEMENT_LIMIT = 1_000;
 
-    /** How much of what it copied may wait for the disk. */
+    /** Compaction pauses while more than this many bytes are not yet durable. */
     private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
 
-    /** How long to leave the disk alone that had no room. */
+    /** How long compaction pauses after finding too little disk space. */
     private static final long ROOM_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -72,7 +73,7 @@ public final class Reclaim implements EntryVisitor {
     private final LongSupplier nanoTime;
     private final EffectWriter effects;
     private final LogReferences references;
-    /** Where the segment is damaged. */
+    /** The damaged positions in the segment. */
     private final LongArrayList damaged = new LongArrayList();
 
     private final List<EntryChunk> foundChunks = new ArrayList<>();
@@ -93,18 +94,18 @@ public final class Reclaim implements EntryVisitor {
     private long seenAppended;
     private long seenLive;
     private boolean isSuspended;
-    /** Whether all that is left in the segment is damaged messages. */
+    /** Whether only damaged messages remain in the segment. */
     private boolean isAwaitingQuarantine;
 
     private long reportedNs;
-    /** Since when the disk has had no room for what has to be copied next, which is longer than a segment; 0: it has. */
+    /** Since when the disk has lacked space for the next copy, which is larger than a segment; 0 if it has space. */
     private long outOfRoomNs;
 
     /**
-     * Begins after recovery.
+     * Created after recovery.
      *
-     * @param recorded all that the journal speaks of besides messages
-     * @param retained what is not dropped although nobody needs it
+     * @param recorded all journaled state other than messages
+     * @param retained the part of the log that is kept although it is not live
      */
     public Reclaim(
             Journal journal, BrokerState state, List<Recorded> recorded, RetainedLog retained, LongSupplier nanoTime) {
@@ -120,7 +121,7 @@ public final class Reclaim implements EntryVisitor {
     }
 
     /**
-     * Does one step if there is something to do.
+     * Performs one step if there is work.
      *
      * @return whether another step should follow
      */
@@ -145,9 +146,9 @@ public final class Reclaim implements EntryVisitor {
             }
             seenAppended += journal.appendPosition() - before;
         } catch (JournalFailedException e) {
-            // What cannot be read must not be dropped; it may be read again some day, and all else goes on.
+            // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
             isSuspended = true;
-            LOGGER.error("reclaim suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
+            LOGGER.error("compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
         }
         return !isSuspended && !isAwaitingQuarantine && outOfRoomNs == 0 && (cursor != null || isNeeded());
     }
@@ -159,16 +160,16 @@ public final class Reclaim implements EntryVisitor {
         return outOfRoomNs != 0;
     }
 
-    /** Whether so much can be copied now. */
+    /** Whether the disk has space for a copy of this size. */
     private boolean hasRoomFor(long length) {
         if (!journal.hasRoomFor(length)) {
-            // Never 0, which says that there is room.
+            // Never 0, which means that there is space.
             outOfRoomNs = nanoTime.getAsLong() | 1;
         }
         return outOfRoomNs == 0;
     }
 
-    /** A multiple of what has come in and what has become free since the last step. */
+    /** A multiple of the bytes appended and freed since the last step. */
     private int stepLength() {
         long incoming = journal.appendPosition() - seenAppended;
         long freed = Math.max(0, seenLive + incoming - journal.liveLength());
@@ -187,8 +188,8 @@ public final class Reclaim implements EntryVisitor {
         if (journal.oldestEndPosition() > retainedStart) {
             return false;
         }
-        // To drop a segment, its destinations, consumers, producers and branches are written again. If these are many,
-        // reclaim would make work for itself for ever, and with 50,000 queues more of it than their messages do.
+        // Dropping a segment rewrites its destinations, consumers, producers and branches. If there are many,
+        // compaction would keep creating work for itself; with 50,000 queues, more work than their messages cause.
         long saidLength = Math.max(recordedLength(), rewritten.length());
         boolean isMuch = saidLength > journal.segmentLength() / FEW_WORDS;
         long spareLength = (isMuch ? 1L + SELDOM_SEGMENTS : 1L) * journal.segmentLength();
@@ -206,8 +207,8 @@ public final class Reclaim implements EntryVisitor {
     }
 
     private boolean begin() {
-        // On a full disk the copies of the next segment need the room of the last one, which is free once its copies
-        // are synced.
+        // On a full disk, the next segment's copies need the space of the last dropped one, which is freed once its
+        // copies are synced.
         if (!isNeeded() || journal.isFull() && journal.syncedPosition() < droppedPosition) {
             return false;
         }
@@ -219,7 +220,7 @@ public final class Reclaim implements EntryVisitor {
         return true;
     }
 
-    /** @return whether nothing in the segment is needed any more */
+    /** @return whether the segment has no live messages left */
     private boolean walk(long appendLimit) {
         long walkLimit = cursor.position() + WALK_LENGTH;
         isAwaitingQuarantine = false;
@@ -238,15 +239,15 @@ public final class Reclaim implements EntryVisitor {
                 cursor = new CheckedCursor(journal.cursor(cursor.start(), segmentEnd));
                 return false;
             }
-            // Whatever else is still true is said again when the segment is dropped.
+            // Other live state is rewritten before the segment is dropped.
         }
         return true;
     }
 
-    /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported again and again. */
+    /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported repeatedly. */
     private void awaitQuarantine() {
         if (damaged.isEmpty()) {
-            throw new JournalFailedException("segment is needed for what was not found in it: end=" + segmentEnd);
+            throw new JournalFailedException("segment is still referenced, but no live message was found in it: end=" + segmentEnd);
         }
         isAwaitingQuarantine = true;
         if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
@@ -255,7 +256,7 @@ public final class Reclaim implements EntryVisitor {
         }
     }
 
-    /** @return false if there is no room to do so now */
+    /** @return false if the disk has no space for the copy */
     private boolean relocate(MessageRecord stored) {
         StoredMessage message = stored.stored();
         foundChunks.clear();
@@ -290,7 +291,7 @@ public final class Reclaim implements EntryVisitor {
         } else if (!hasRoomFor(stored.length())) {
             return false;
         }
-        // What only subscriptions without durability still have ends with them.
+        // A message that only non-durable subscriptions still hold must not survive a restart.
         boolean isSpilled = stored.isSpilled() || targets.isEmpty();
         long position = effects.messageRelocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -316,7 +317,7 @@ public final class Reclaim implements EntryVisitor {
         }
     }
 
-    /** @return whether everything has been said that only this segment says */
+    /** @return whether all state recorded only in this segment has been rewritten */
     private boolean sayAgain() {
         if (!hasRoomFor(recordedLength())) {
             return false;

@@ -8,11 +8,11 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** The oldest segment was given up. */
+/** The JFR event for the compaction of one segment. */
 @Name("epona.Reclaim")
 @Label("Reclaim")
 @Category("Epona")
-@Description("The oldest segment of the journal was given up, after what is needed of it had been copied")
+@Description("The oldest journal segment was dropped after its live data had been copied")
 @StackTrace(false)
 final class ReclaimEvent extends Event {
     @Label("Copied")
@@ -23,7 +23,7 @@ final class ReclaimEvent extends Event {
     @DataAmount
     private long journal;
 
-    /** Only if there {@linkplain io.epona.journal.timing.FlightRecording#isOn is a recording}. */
+    /** Call only {@linkplain io.epona.journal.timing.FlightRecording#isOn during a recording}. */
     static ReclaimEvent begun() {
         ReclaimEvent event = new ReclaimEvent();
         event.begin();
@@ -34,7 +34,7 @@ final class ReclaimEvent extends Event {
         copied += length;
     }
 
-    /** @param logLength what is left */
+    /** @param logLength the remaining size of the log */
     void end(long logLength) {
         journal = logLength;
         commit();

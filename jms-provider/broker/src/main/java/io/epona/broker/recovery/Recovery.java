@@ -56,7 +56,7 @@ import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rebuilds the state from the effects in the journal. */
+/** Rebuilds the broker's state from the effects in the journal. */
 public final class Recovery implements RecoveryHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(Recovery.class);
 
@@ -91,8 +91,8 @@ public final class Recovery implements RecoveryHandler {
     private final int[] deliveryCounts = new int[1 << Short.SIZE];
     private final long[] duesMs = new long[1 << Short.SIZE];
     /**
-     * Queues whose messages come before the record that creates them: 1. A queue is created, and gets messages. 2. Reclaim
-     * copies the record to the end of the log. 3. It drops the segment with the original. By their numbers.
+     * Queues, by number, whose messages precede their creation record. This happens when compaction has rewritten that
+     * record at the end of the log and dropped the segment with the original.
      */
     private final Int2ObjectHashMap<MessageQueue> nameless = new Int2ObjectHashMap<>();
 
@@ -101,7 +101,7 @@ public final class Recovery implements RecoveryHandler {
     private long checkpointPosition;
     private long checkpointLength;
 
-    /** @param state that of a broker that knows nothing yet */
+    /** @param state an empty state */
     public Recovery(BrokerState state) {
         destinations = state.destinations();
         producers = state.producers();
@@ -115,14 +115,14 @@ public final class Recovery implements RecoveryHandler {
 
     @Override
     public boolean onCheckpoint(CheckpointReader reader) {
-        // A checkpoint has no positions in the log, so the first reclaim writes its records again.
+        // A checkpoint's records have no log positions, so the first compaction rewrites them.
         CheckpointSink.read(reader, (type, buffer, offset) -> understand(type, buffer, offset, 0));
         checkpointPosition = reader.position();
         checkpointLength = reader.length();
         return true;
     }
 
-    /** Where the checkpoint was begun that was read, 0 if there was none. */
+    /** The log position at which the recovered checkpoint began, 0 if there was none. */
     long checkpointPosition() {
         return checkpointPosition;
     }
@@ -147,24 +147,24 @@ public final class Recovery implements RecoveryHandler {
         }
     }
 
-    /** Whatever is wrong with an effect, the operator hears which one it is, and the broker does not start without it. */
+    /** Any failure to apply an effect prevents startup, with an error that identifies the effect. */
     private void understand(int type, DirectBuffer buffer, int offset, long position) {
         UnsupportedFormatException.check(header.wrap(buffer, offset).version());
         try {
             apply(type, buffer, offset, position);
         } catch (RuntimeException e) {
-            String place = position == 0 ? "checkpoint, without which the log is read" : "log";
+            String place = position == 0 ? "checkpoint (without it, the log is read)" : "log";
             throw new IllegalStateException(
-                    "effect is not understood: recordType=" + type + " position=" + position + " in=" + place
+                    "cannot apply effect: recordType=" + type + " position=" + position + " in=" + place
                             + " cause=" + e.getMessage(),
                     e);
         }
     }
 
     /**
-     * Applies one effect. All effects say what is, not what changes, so that one may be applied to a state that contains it.
+     * Applies one effect. Effects record absolute state, not deltas, so applying one twice is harmless.
      *
-     * @param position where the record is in the journal; it matters to messages alone
+     * @param position the journal position of the record
      */
     void apply(int type, DirectBuffer buffer, int offset, long position) {
         switch (type) {
@@ -221,7 +221,7 @@ public final class Recovery implements RecoveryHandler {
     }
 
     private void applyOther(int type, DirectBuffer buffer, int offset, long position) {
-        // How far a node of a cluster has followed says nothing of the broker.
+        // A cluster node's replication progress is not part of the broker's state.
         boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
                 || type == LogStart.TYPE
                 || format.apply(type, buffer, offset, position)
@@ -303,7 +303,7 @@ public final class Recovery implements RecoveryHandler {
         }
     }
 
-    /** The queue with this number, which is nameless as long as no record has created it. */
+    /** Returns the queue with this number, or a placeholder if its creation record has not been read yet. */
     private MessageQueue queue(int number) {
         MessageQueue queue = destinations.queueByNumber(number);
         if (queue == null) {
@@ -347,7 +347,7 @@ public final class Recovery implements RecoveryHandler {
         String clientId = effect.clientId();
         SubscriptionKey key = new SubscriptionKey(clientId, effect.name());
         String selector = effect.selector();
-        // Subscriptions of an unknown topic are skipped: its record follows, and theirs are repeated behind it.
+        // Subscriptions of an unknown topic are skipped: its record follows, and theirs are repeated after it.
         if (topic != null) {
             Terms terms = new Terms(topic, Selectors.restore(selector), isShared, isNoLocal);
             adoptNameless(destinations
@@ -385,12 +385,12 @@ public final class Recovery implements RecoveryHandler {
                 .remove(new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()));
     }
 
-    /** Queues that no record has created; only a journal that has lost records has such. */
+    /** The queues without a creation record. They occur only in a journal that has lost records. */
     public List<MessageQueue> nameless() {
         return List.copyOf(nameless.values());
     }
 
-    /** The journal has been read to its end. */
+    /** Called after the whole journal is read. */
     public void finish(long nowMs) {
         for (MessageQueue queue : nameless.values()) {
             if (queue.messageCount() > 0) {

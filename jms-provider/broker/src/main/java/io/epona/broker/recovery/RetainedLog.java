@@ -11,35 +11,32 @@ import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The part of the log that is kept because somebody may want its messages again, though nothing in it is needed. Event loop
- * only.
- */
+/** Determines the part of the log that is retained for replay and history although it is not live. Event loop only. */
 public final class RetainedLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(RetainedLog.class);
     private static final long UNKNOWN = -1;
 
-    /** With room for fewer segments the disk would soon be full, and new messages would be refused. */
+    /** With space for fewer segments, the disk would soon be full and new messages would be rejected. */
     private static final int FREE_SEGMENTS = 2;
 
-    /** It takes about so long until a segment that was given up is free. */
+    /** Roughly how long it takes until the space of a dropped segment is free. */
     private static final long ROOM_CHECK_MS = 100;
 
     private final Journal journal;
     private final Policies policies;
     private final EpochClock clock;
     private List<Retention> retentions;
-    /** The oldest segment that is kept. */
+    /** The bounds of the oldest retained segment. */
     private long start;
 
     private long end;
-    /** When the next one was begun, {@link #UNKNOWN} if there is none. */
+    /** When the following segment was created, {@link #UNKNOWN} if there is none. */
     private long endedMs;
 
     private long roomCheckedMs;
     private boolean isCutShort;
     private boolean isWarned;
-    /** Segments before this position were given up because the disk filled up. */
+    /** Retention was abandoned before this position because the disk was filling up. */
     private long givenUpEnd;
 
     private LongSupplier pinned = () -> Long.MAX_VALUE;
@@ -51,13 +48,13 @@ public final class RetainedLog {
         this.clock = clock;
     }
 
-    /** Also keeps what readers have pinned, and the large transactions that are committed in what is kept. */
+    /** Also retains what readers have pinned, and the large transactions that were committed in the retained part. */
     public void keepFor(LongSupplier oldestPin, BrokerState brokerState) {
         pinned = oldestPin;
         state = brokerState;
     }
 
-    /** Where it begins; the append position if nothing is kept. */
+    /** The first retained position, or the append position if nothing is retained. */
     long start() {
         long pin = pinned.getAsLong();
         if (policies.retentions().isEmpty() && pin == Long.MAX_VALUE) {
@@ -68,11 +65,14 @@ public final class RetainedLog {
             wanted = journal.oldestPosition();
         }
         checkRoom(Math.max(wanted, givenUpEnd));
-        // Once there is room again, pins count also in what was given up and is still there.
+        // Once there is space again, pins also protect abandoned segments that still exist.
         return Math.max(wanted, isCutShort ? givenUpEnd : Math.min(givenUpEnd, pin));
     }
 
-    /** Whether a large transaction began in the oldest segment, and is open or was committed in the log from a position on. */
+    /**
+     * Whether a large transaction began in the oldest segment and is still open or was committed at or after a
+     * position.
+     */
     private boolean beginsNeededTransaction(long position) {
         if (!state.large().isAnyOpen() && !state.history().hasCommits()) {
             return false;
@@ -84,7 +84,7 @@ public final class RetainedLog {
                 || state.history().isAnyCommittedAfter(after, last, segments.before(position));
     }
 
-    /** Gives up the segment with a position if the disk fills up, unless it is the newest. */
+    /** Stops retaining the segment at a position if the disk is filling up, unless it is the newest. */
     private void checkRoom(long position) {
         long nowMs = clock.time();
         if (Math.abs(nowMs - roomCheckedMs) < ROOM_CHECK_MS || position >= journal.appendPosition()) {
@@ -99,7 +99,7 @@ public final class RetainedLog {
         boolean isFilling = !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
         if (isFilling && !isWarned) {
             isWarned = true;
-            LOGGER.warn("disk fills up, so messages are not retained as long as they should be: {}", describe());
+            LOGGER.warn("disk is filling up, so message retention is shortened: {}", describe());
         }
         isCutShort = isFilling;
         if (isFilling && segmentEnd < journal.appendPosition()) {
@@ -135,7 +135,7 @@ public final class RetainedLog {
         endedMs = UNKNOWN;
     }
 
-    /** Whether the segment is not the newest one. */
+    /** Whether a newer segment exists. */
     private boolean hasEnded() {
         if (endedMs == UNKNOWN && journal.appendPosition() > end) {
             endedMs = journal.segment(end).createdMs();

@@ -3,11 +3,13 @@ package io.epona.broker.recovery;
 import java.util.ArrayDeque;
 
 /**
- * Measures how much of the log consists of state records, such as destinations and schedules, that compaction has rewritten.
+ * Measures how much of the log consists of state records, such as destinations and schedules, that compaction has
+ * rewritten.
  *
- * <p>The parts of the state only estimate their length. If they fell short by half, the log would always seem too long, and
- * compaction would rewrite them without end. A record is rewritten only when its former copy is dropped, so after one pass this
- * measurement is their real length. It includes what was deleted since, until that copy's segment is dropped. Event loop only.
+ * <p>The parts of the state only estimate their size. If they fell short by half, the log would always seem too large,
+ * and compaction would rewrite them endlessly. A record is rewritten only when its previous copy is dropped, so after
+ * one pass this measurement is their real size. It includes state deleted since, until that copy's segment is dropped.
+ * Event loop only.
  */
 final class RewrittenState {
     private final ArrayDeque<Range> ranges = new ArrayDeque<>();
@@ -15,7 +17,7 @@ final class RewrittenState {
 
     private record Range(long start, long end) {}
 
-    /** State was rewritten from one position to another, behind all earlier ranges. */
+    /** Adds a range of rewritten state, which lies after all earlier ranges. */
     void add(long start, long end) {
         if (end > start) {
             ranges.add(new Range(start, end));
@@ -23,7 +25,7 @@ final class RewrittenState {
         }
     }
 
-    /** The log starts at this position. */
+    /** Called when the log has been truncated to start at a position. */
     void forgetBefore(long position) {
         while (!ranges.isEmpty() && ranges.element().start() < position) {
             Range first = ranges.remove();

@@ -1,4 +1,2 @@
-/**
- * The broker's state, apart from clients: rebuilt from the journal, kept short in it, and written to checkpoints.
- */
+/** Recovery of the broker's state from the journal, log compaction and retention, and checkpoints. */
 package io.epona.broker.recovery;

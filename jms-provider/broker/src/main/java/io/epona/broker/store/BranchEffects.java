@@ -14,10 +14,10 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the effects of distributed transactions' branches, by way of an {@link EffectWriter}. */
+/** Encodes the effects of XA branches through an {@link EffectWriter}. */
 public final class BranchEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
-    /** No more numbers than this in one record. */
+    /** Maximum count of message numbers in one record. */
     private static final int MAX_NUMBERS = 4096;
 
     private final EffectWriter effects;
@@ -29,19 +29,18 @@ public final class BranchEffects {
     private final BranchCompletedEncoder completed = new BranchCompletedEncoder();
     private final BranchForgottenEncoder forgotten = new BranchForgottenEncoder();
 
-    /** Writes to where that one writes. */
     public BranchEffects(EffectWriter effects) {
         this.effects = effects;
     }
 
     /**
-     * Who a branch belongs to, and since when.
+     * The owner and start time of a branch.
      *
-     * @param clientId the JMS client id of the connection that started it, empty for none
+     * @param clientId the JMS client id of the connection that started the branch, empty for none
      */
     public record Origin(ConnectionId connection, String clientId, long startedMs) {}
 
-    /** A branch that is to be prepared has sent a message; part of a group. */
+    /** Records a message sent by a branch that is being prepared. Leaves the group open. */
     public void sent(long branch, StoredMessage message) {
         int length =
                 HEADER + BranchSentEncoder.BLOCK_LENGTH + BranchSentEncoder.messageHeaderLength() + message.length();
@@ -53,7 +52,7 @@ public final class BranchEffects {
         effects.commit(false);
     }
 
-    /** A large transaction is part of a branch that is to be prepared; part of a group. */
+    /** Records that a large transaction belongs to a branch that is being prepared. Leaves the group open. */
     public void pending(long branch, long transaction) {
         MutableDirectBuffer buffer =
                 effects.claim(BranchPendingEncoder.TEMPLATE_ID, HEADER + BranchPendingEncoder.BLOCK_LENGTH);
@@ -63,7 +62,7 @@ public final class BranchEffects {
         effects.commit(false);
     }
 
-    /** A branch that is to be prepared locks messages of a queue; part of a group. */
+    /** Records the messages of a queue that a branch being prepared has locked. Leaves the group open. */
     public void acknowledged(long branch, int queue, LongArrayList numbers) {
         for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
             int count = Math.min(MAX_NUMBERS, numbers.size() - start);
@@ -85,9 +84,9 @@ public final class BranchEffects {
     }
 
     /**
-     * A branch is prepared; ends the group.
+     * Records that a branch is prepared, and ends the group.
      *
-     * @param producers ids of the sessions that took part
+     * @param producers ids of the participating sessions
      */
     public void prepared(long branch, BranchXid xid, Origin origin, long preparedMs, LongArrayList producers) {
         byte[] globalId = xid.getGlobalTransactionId();
@@ -121,7 +120,7 @@ public final class BranchEffects {
         effects.commit(true);
     }
 
-    /** A branch has ended; ends the group. */
+    /** Records the outcome of a branch, and ends the group. */
     public void completed(BranchXid xid, BranchOutcome outcome, long completedMs) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
@@ -142,7 +141,7 @@ public final class BranchEffects {
         effects.commit(true);
     }
 
-    /** The outcome of a branch is not needed any more. */
+    /** Records that the outcome of a branch is no longer needed. */
     public void forgotten(BranchXid xid) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();

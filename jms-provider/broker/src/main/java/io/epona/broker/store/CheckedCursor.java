@@ -4,26 +4,25 @@ import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.RecordView;
 
-/** Walks the log and checks both the records' and the messages' checksums. Steps over damage instead of throwing. */
+/** Scans the log and verifies both record and message checksums. Skips damage instead of throwing. */
 public final class CheckedCursor {
     private final JournalCursor cursor;
     private final RecordView record = new RecordView();
     private final MessageRecord message = new MessageRecord();
     private long start;
 
-    /** What a step has passed. */
+    /** The result of one step. */
     public enum Found {
-        /** Nothing: the cursor is at its limit. */
+        /** The cursor has reached its limit. */
         END,
         MESSAGE,
         /** An intact record without a message. */
         OTHER,
-        /** Bytes that are no intact record, up to the next one that is. */
+        /** Damaged bytes, up to the next intact record. */
         DAMAGED_RECORD,
         /** An intact record whose message was damaged before it was written. */
         DAMAGED_MESSAGE;
 
-        /** Whether it is damage of either kind. */
         public boolean isDamage() {
             return this == DAMAGED_RECORD || this == DAMAGED_MESSAGE;
         }
@@ -34,7 +33,7 @@ public final class CheckedCursor {
     }
 
     /**
-     * Passes the next record, or damaged stretch.
+     * Advances over the next record or damaged range.
      *
      * @throws JournalFailedException if the file cannot be read at all
      */
@@ -58,17 +57,17 @@ public final class CheckedCursor {
         return message.stored().isIntact() ? Found.MESSAGE : Found.DAMAGED_MESSAGE;
     }
 
-    /** After {@link Found#MESSAGE}: its record, valid until the next step. */
+    /** The record after {@link Found#MESSAGE}; valid until the next step. */
     public MessageRecord message() {
         return message;
     }
 
-    /** Where what the last step has passed begins. */
+    /** The start position of the last record or damaged range. */
     public long start() {
         return start;
     }
 
-    /** Where it ends, and the next step begins. */
+    /** The end position of the last record or damaged range, where the next step starts. */
     public long position() {
         return cursor.position();
     }

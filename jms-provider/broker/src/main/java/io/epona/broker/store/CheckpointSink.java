@@ -9,8 +9,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes effects to a checkpoint: each block is a sequence of effects, and each of them is length, type, version (in 4, 2
- * and 2 bytes) and body, up to the next multiple of 8.
+ * Writes effects to a checkpoint. A block is a sequence of effects, each with length (4 bytes), type (2), version (2)
+ * and body, padded to a multiple of 8 bytes.
  */
 public final class CheckpointSink implements EffectSink {
     private static final int BLOCK_LENGTH = 256 * 1024;
@@ -24,7 +24,7 @@ public final class CheckpointSink implements EffectSink {
     private int length;
     private int claimedLength;
 
-    /** Writes to a checkpoint, which the caller commits after {@link #flush()}. */
+    /** The caller commits the checkpoint after {@link #flush()}. */
     public CheckpointSink(CheckpointWriter writer) {
         this.writer = writer;
     }
@@ -48,7 +48,7 @@ public final class CheckpointSink implements EffectSink {
         return length + PREFIX_LENGTH;
     }
 
-    /** The position means nothing. */
+    /** Returns 0: a checkpoint has no log positions. */
     @Override
     public long commit(boolean endsGroup) {
         length += claimedLength;
@@ -58,7 +58,7 @@ public final class CheckpointSink implements EffectSink {
         return 0;
     }
 
-    /** Hands over what has gathered. */
+    /** Passes the buffered effects to the checkpoint writer. */
     public void flush() {
         if (length > 0) {
             writer.write(block, 0, length);
@@ -66,10 +66,10 @@ public final class CheckpointSink implements EffectSink {
         }
     }
 
-    /** Is given the effects of a checkpoint. */
+    /** Receives the effects of a checkpoint. */
     @FunctionalInterface
     public interface EffectHandler {
-        /** One effect; the buffer is valid until this returns. */
+        /** The buffer is valid only during the call. */
         void onEffect(int type, DirectBuffer buffer, int offset);
     }
 

@@ -1,6 +1,6 @@
 package io.epona.broker.store;
 
-/** The 128-bit id that a client keeps over all the sockets of one connection. */
+/** The 128-bit id of a client connection, which stays the same across reconnects. */
 public record ConnectionId(long high, long low) {
     @Override
     public String toString() {

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Damage that readers have found and the quarantine has yet to deal with. A reader may be in the middle of a walk over a queue
- * or of a group of records, so it only reports, and skips the message. Event loop only.
+ * Damage that readers have reported and the quarantine has not processed yet. A reader may be iterating over a queue or
+ * writing a group of records, so it only reports the message and skips it. Event loop only.
  */
 public final class DamageReports {
     private final Set<Entry> entries = new LinkedHashSet<>();
@@ -24,73 +24,73 @@ public final class DamageReports {
     /** A damaged message in a queue. */
     public record Entry(MessageQueue queue, long number) {}
 
-    /** The bytes of a damaged message of a transaction that has ended without a queue for it. */
+    /** The bytes of a damaged message whose transaction ended without putting it into a queue. */
     public record Orphan(long position, byte[] bytes) {}
 
-    /** From now on runs a task after each report; the task must change nothing but timers. */
+    /** Sets a task to run after each report. The task must only change timers. */
     public void onReport(Runnable task) {
         onReport = task;
     }
 
-    /** The message of an entry is damaged. */
+    /** Reports that the message of a queue entry is damaged. */
     public void report(EntryChunk chunk, int index) {
         entries.add(new Entry(MessageQueue.of(chunk), chunk.number(index)));
         onReport.run();
     }
 
-    /** The record at a position of the log, or the message in it, is damaged; any queue may refer to it. */
+    /** Reports that the record at a log position, or its message, is damaged. Any queue may refer to it. */
     public void report(long position) {
         positions.add(position);
         onReport.run();
     }
 
-    /** A damaged message is about to lose its last reference. */
+    /** Reports a damaged message that is about to lose its last reference. */
     public void report(Orphan orphan) {
         orphans.add(orphan);
         onReport.run();
     }
 
-    /** The reported entries; the quarantine removes those that it has dealt with. */
+    /** The reported entries. The quarantine removes those it has processed. */
     public Set<Entry> entries() {
         return entries;
     }
 
-    /** Likewise the positions, in ascending order. */
+    /** The reported positions in ascending order. The quarantine removes those it has processed. */
     public Set<Long> positions() {
         return positions;
     }
 
-    /** Likewise the orphans. */
+    /** The reported orphans. The quarantine removes those it has processed. */
     public List<Orphan> orphans() {
         return orphans;
     }
 
-    /** Counts a damaged place of the log that was not known before. */
+    /** Counts a newly found damaged range of the log. */
     public void countDamagedRecord() {
         damagedRecords++;
     }
 
-    /** How many of them were found since the broker's start. */
+    /** The number of damaged ranges found since startup. */
     public long damagedRecords() {
         return damagedRecords;
     }
 
-    /** The scrub has checked more of the log. */
+    /** Counts bytes that the scrubber has verified. */
     public void addScrubbed(long bytes) {
         scrubbedBytes += bytes;
     }
 
-    /** How much it has checked since the broker's start. */
+    /** The bytes that the scrubber has verified since startup. */
     public long scrubbedBytes() {
         return scrubbedBytes;
     }
 
-    /** The scrub has completed a pass. */
+    /** Notes that the scrubber has completed a pass. */
     public void onScrubComplete(long nowMs) {
         lastScrubMs = nowMs;
     }
 
-    /** When it last did, 0 if not since the broker's start. */
+    /** When the scrubber last completed a pass, 0 if it has not since startup. */
     public long lastScrubMs() {
         return lastScrubMs;
     }

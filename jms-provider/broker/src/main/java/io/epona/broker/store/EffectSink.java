@@ -2,14 +2,14 @@ package io.epona.broker.store;
 
 import org.agrona.MutableDirectBuffer;
 
-/** Where effects are written to: a journal or a checkpoint. The methods are those of a journal of the same names. */
+/** The destination of effects: a journal or a checkpoint. The methods behave like the journal's of the same name. */
 public interface EffectSink {
-    /** Makes room for a record; its body begins at {@link #claimOffset()} of the buffer. */
+    /** Reserves space for a record, whose body starts at {@link #claimOffset()} in the returned buffer. */
     MutableDirectBuffer claim(int type, int version, int length);
 
-    /** Where the body of the claimed record begins. */
+    /** The buffer offset of the claimed record's body. */
     int claimOffset();
 
-    /** Ends the claimed record, and with it a group if so; where it is. */
+    /** Completes the claimed record, optionally ending its group, and returns its position. */
     long commit(boolean endsGroup);
 }

@@ -3,10 +3,11 @@ package io.epona.broker.store;
 import io.epona.protocol.Durability;
 
 /**
- * What effects need that are written while these terms are open: a level, and whether they may go to the disk later, with
- * others. Terms are opened within others; once they are closed, also because something was thrown, the former ones hold
- * again. Were they left open, what came next could be confirmed before it is durable. They are used again, so that a send
- * allocates none. Event loop only.
+ * The durability requirements of the effects written while this scope is open: a level, and whether their write may be
+ * deferred to join a later batch.
+ *
+ * <p>Scopes nest. Closing one, also after an exception, restores the outer scope; a scope left open could get later
+ * effects confirmed before they are durable. Instances are reused so that a send allocates none. Event loop only.
  */
 public final class EffectTerms implements AutoCloseable {
     private final EffectWriter writer;
@@ -15,7 +16,7 @@ public final class EffectTerms implements AutoCloseable {
     private Durability level;
     private boolean isPatient;
 
-    /** @param outer null for those that hold if no others are open */
+    /** @param outer null for the root scope */
     EffectTerms(EffectWriter writer, EffectTerms outer, Durability level) {
         this.writer = writer;
         this.outer = outer;
@@ -39,12 +40,14 @@ public final class EffectTerms implements AutoCloseable {
         return isPatient;
     }
 
-    /** What must be durable before the last effect is told: its position or, if nobody waits for the disk, 0. */
+    /**
+     * The position that must be durable before the last effect is confirmed; 0 if the level does not wait for the disk.
+     */
     public long confirmablePosition() {
         return level == Durability.MEMORY ? 0 : writer.lastPosition();
     }
 
-    /** Has effects written on these terms, and closes them. */
+    /** Runs a task that writes effects in this scope, then closes the scope. */
     public void run(Runnable writing) {
         try {
             writing.run();

@@ -15,8 +15,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes effects straight into the journal's write buffer, or into a checkpoint. Every effect is a group of its own
- * unless it says otherwise.
+ * Writes effects directly into the journal's write buffer, or into a checkpoint, and tracks their atomic groups and
+ * required durability. Each effect is its own group unless its method says otherwise.
  */
 public final class EffectWriter {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
@@ -43,57 +43,57 @@ public final class EffectWriter {
     private boolean isJoining;
     private boolean isEndAwaited;
 
-    /** @param usualLevel that effects need, unless said otherwise */
+    /** @param usualLevel the default durability of effects */
     public EffectWriter(Durability usualLevel) {
         this(usualLevel, new EffectsFormat());
     }
 
-    /** A writer that shares the active version with another one. */
+    /** Creates a writer that shares the active format version with another writer. */
     public EffectWriter(Durability usualLevel, EffectsFormat format) {
         this.usualLevel = usualLevel;
         this.format = format;
         terms = new EffectTerms(this, null, usualLevel);
     }
 
-    /** Which version of the schema may be written. */
+    /** The schema version that may be written. */
     public EffectsFormat format() {
         return format;
     }
 
-    /** The effects need this level until the terms are closed. */
+    /** Opens a scope in which effects require this durability. */
     public EffectTerms need(Durability level) {
         terms = terms.within(level, terms.isPatient());
         return terms;
     }
 
-    /** Until the terms are closed, the effects may go to the disk later, with others, or may not. */
+    /** Opens a scope that sets whether writing effects may be deferred to join a later batch. */
     public EffectTerms patient(boolean isPatient) {
         terms = terms.within(terms.level(), isPatient);
         return terms;
     }
 
-    /** The terms are over, and those hold again within which they were opened. */
+    /** Closes the innermost scope and restores the outer one. */
     void close(EffectTerms closed, EffectTerms outer) {
-        assert terms == closed : "terms were opened later, and are open yet";
+        assert terms == closed : "an inner durability scope is still open";
         terms = outer;
     }
 
-    /** The level of effects that nothing else is said of. */
+    /** The default durability of effects. */
     public Durability usualLevel() {
         return usualLevel;
     }
 
-    /** Whether there is something to write since {@link #takeDemand} that is not patient. */
+    /** Whether a non-deferrable effect was written since {@link #takeDemand}. */
     public boolean isAnyUrgent() {
         return hasUrgent;
     }
 
-    /** Whether there is something to write since {@link #takeDemand}, and all of it is patient. */
+    /** Whether effects were written since {@link #takeDemand}, and all of them are deferrable. */
     public boolean areAllPatient() {
         return hasPatient && !hasUrgent;
     }
 
-    /** The highest level that an effect since the last call needs. */
+    /** Returns and resets the highest durability that an effect has required since the last call. */
     public DurabilityLevel takeDemand() {
         hasPatient = false;
         hasUrgent = false;
@@ -102,36 +102,36 @@ public final class EffectWriter {
         return taken;
     }
 
-    /** As {@link EffectTerms#confirmablePosition}, of those that are open. */
+    /** The {@link EffectTerms#confirmablePosition} of the innermost open scope. */
     public long confirmablePosition() {
         return terms.confirmablePosition();
     }
 
-    /** Whether effects were written of a group that lacks its end. */
+    /** Whether a group has been started and not ended. */
     public boolean isGroupOpen() {
         return isGroupOpen;
     }
 
-    /** Writes to this journal from now on; called once, after recovery. */
+    /** Directs effects to the journal. Called once, after recovery. */
     public void open(Journal openedJournal) {
         sink = new VersionedSink(new JournalSink(openedJournal), format);
     }
 
-    /** Writes to a checkpoint. */
+    /** Directs effects to a checkpoint. */
     public void open(CheckpointSink checkpoint) {
         sink = new VersionedSink(checkpoint, format);
     }
 
-    /** Who sent a message, and with which sequence: 0 for none. */
+    /** The producer of a message and its sequence number, 0 for none. */
     public record Origin(long producerId, long sequence) {}
 
     /**
-     * A message is in the queues of its targets.
+     * Records that a message was added to its target queues.
      *
-     * @param targets numbers of the queues
-     * @param isSpilled whether a restart is to skip it
+     * @param targets the queue numbers
+     * @param isSpilled whether recovery skips the message
      * @param endsGroup false within a transaction
-     * @return where it is in the journal
+     * @return the journal position of the record
      */
     public long messageAdded(
             long number,
@@ -144,7 +144,7 @@ public final class EffectWriter {
         return commit(endsGroup);
     }
 
-    /** Messages have left a queue; several records of one group if they are very many. */
+    /** Records that messages were removed from a queue. A long list takes several records in one group. */
     public void messagesRemoved(int queue, LongArrayList numbers, boolean endsGroup) {
         for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
             int count = Math.min(MAX_NUMBERS, numbers.size() - start);
@@ -153,43 +153,43 @@ public final class EffectWriter {
         }
     }
 
-    /** Ends the group of a transaction. */
+    /** Records the commit of a transaction, which ends its group. */
     public void transactionCommitted(long producerId, long sequence) {
         producers.transactionCommitted(producerId, sequence);
         commit(true);
     }
 
-    /** A send or commit was refused for good. */
+    /** Records that a send or commit was permanently rejected. */
     public void sequenceRejected(long producerId, long sequence, ErrorCode code) {
         producers.sequenceRejected(producerId, sequence, code);
         commitAlone();
     }
 
-    /** A producer ended in good order. */
+    /** Records that a producer's deduplication state is no longer needed. */
     public void producerForgotten(long producerId) {
         producers.forgotten(producerId);
         commitAlone();
     }
 
-    /** A connection has begun to consume from a queue. */
+    /** Records that a connection started consuming from a queue. */
     public void consumersAttached(ConnectionId connection, int queue) {
         queues.consumersAttached(connection, queue);
         commitAlone();
     }
 
-    /** A connection no longer consumes from a queue. */
+    /** Records that a connection stopped consuming from a queue. */
     public void consumersDetached(ConnectionId connection, int queue) {
         queues.consumersDetached(connection, queue);
         commitAlone();
     }
 
     /**
-     * A message was copied to the end of the log.
+     * Writes a copy of a message at the end of the log, for compaction.
      *
-     * @param targets numbers of the queues that have it
-     * @param deliveryCounts of the message in each of them
-     * @param duesMs until when the message waits in each of them, 0 if it does not
-     * @return where it is in the journal
+     * @param targets the numbers of the queues that contain the message
+     * @param deliveryCounts its delivery count in each queue
+     * @param duesMs its due time in each queue, 0 if it is not delayed
+     * @return the journal position of the copy
      */
     public long messageRelocated(
             long number,
@@ -202,7 +202,7 @@ public final class EffectWriter {
         return commitAlone();
     }
 
-    /** Up to these, numbers of messages and destinations were given. */
+    /** Records the highest message and destination numbers assigned so far. */
     public void numbersGiven(long lastMessage, int lastDestination) {
         MutableDirectBuffer buffer = claim(NumbersGivenEncoder.TEMPLATE_ID, HEADER + NumbersGivenEncoder.BLOCK_LENGTH);
         numbersGiven
@@ -212,13 +212,13 @@ public final class EffectWriter {
         commitAlone();
     }
 
-    /** How far a producer got. */
+    /** Records the last sequence number of a producer. */
     public void producerAdvanced(long producerId, long sequence) {
         producers.advanced(producerId, sequence);
         commitAlone();
     }
 
-    /** A run of messages of one priority is in a queue; those that do not outlive the broker are left out. */
+    /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
     public void messagesIndexed(int queue, int priority, EntryChunk chunk) {
         packed.pack(chunk);
         if (packed.count() == 0) {
@@ -228,7 +228,7 @@ public final class EffectWriter {
         commitAlone();
     }
 
-    /** A queue or topic exists. */
+    /** Records that a queue or topic exists. */
     public void destinationCreated(int destination, boolean isQueue, String name) {
         destinations.created(destination, isQueue, name);
         commitAlone();
@@ -237,42 +237,42 @@ public final class EffectWriter {
     /**
      * A durable subscription, with the numbers of its queue and its topic.
      *
-     * @param clientId empty if it is a shared one without
-     * @param selector empty for all messages
+     * @param clientId empty for a shared subscription without a client id
+     * @param selector empty to select all messages
      */
     public record SubscriptionFields(
             int queue, int topic, boolean isShared, boolean isNoLocal, String clientId, String name, String selector) {}
 
-    /** A durable subscription exists. */
+    /** Records that a durable subscription exists. */
     public void subscriptionCreated(SubscriptionFields fields) {
         destinations.subscriptionCreated(fields);
         commitAlone();
     }
 
-    /** A durable subscription exists no longer. */
+    /** Records the deletion of a durable subscription. */
     public void subscriptionDeleted(int queue) {
         destinations.subscriptionDeleted(queue);
         commitAlone();
     }
 
-    /** A queue or topic exists no longer. */
+    /** Records the deletion of a queue or topic. */
     public void destinationDeleted(int destination) {
         destinations.deleted(destination);
         commitAlone();
     }
 
-    /** A queue or topic has these properties and no others. */
+    /** Records the complete set of properties of a queue or topic. */
     public void propertiesSet(int destination, Map<String, String> values) {
         destinations.propertiesSet(destination, values);
         commitAlone();
     }
 
-    /** Position of the last effect; what follows from it may be told once that is durable. -1 if there is none yet. */
+    /** The position of the last effect, or -1 if there is none. Its result may be confirmed once that is durable. */
     public long lastPosition() {
         return lastPosition;
     }
 
-    /** Position of the first effect in the group of the last one: the group may lie in several segments. */
+    /** The position of the first effect in the last effect's group. A group may span segments. */
     public long groupPosition() {
         return groupPosition;
     }
@@ -295,14 +295,13 @@ public final class EffectWriter {
         return lastPosition;
     }
 
-    /** Writes effects. */
+    /** A task that writes effects. */
     @FunctionalInterface
     public interface Writing<E extends Exception> {
-        /** Does it. */
         void run() throws E;
     }
 
-    /** Has effects that are groups of their own else be one group with the next effect, which must end it. */
+    /** Puts effects that would be separate groups into one group with the next effect, which must end that group. */
     public <E extends Exception> void joinNext(Writing<E> writing) throws E {
         isJoining = true;
         try {
@@ -313,9 +312,9 @@ public final class EffectWriter {
         }
     }
 
-    /** Ends an effect that is a group of its own: within another one it would end that early. */
+    /** Commits an effect that is its own group. Inside another group, it would end that group prematurely. */
     private long commitAlone() {
-        assert isJoining || isEndAwaited || !isGroupOpen : "group lacks its end";
+        assert isJoining || isEndAwaited || !isGroupOpen : "previous group is still open";
         isEndAwaited = false;
         return commit(!isJoining);
     }
@@ -324,26 +323,26 @@ public final class EffectWriter {
         return sink.claim(type, length);
     }
 
-    /** Where the bytes of an encoded message are, and the {@link MessageChecksum} that came with them. */
+    /** The location of an encoded message, and the {@link MessageChecksum} that arrived with it. */
     public record StoredMessage(DirectBuffer buffer, int offset, int length, int checksum) {
-        /** A message without a checksum; it gets one when it is stored or sent. */
+        /** A message without a checksum; one is computed when it is stored or sent. */
         public StoredMessage(DirectBuffer buffer, int offset, int length) {
             this(buffer, offset, length, MessageChecksum.NONE);
         }
 
-        /** A copy of its bytes. */
+        /** Returns a copy of the message's bytes. */
         public byte[] bytes() {
             byte[] bytes = new byte[length];
             buffer.getBytes(offset, bytes);
             return bytes;
         }
 
-        /** Whether its bytes match its checksum, if it has one. */
+        /** Whether the bytes match the checksum; true if there is no checksum. */
         public boolean isIntact() {
             return MessageChecksum.matches(checksum, buffer, offset, length);
         }
 
-        /** The checksum to store or send with it: never a new one in place of one that it has. */
+        /** The checksum to store or send with the message. An existing checksum is never recomputed. */
         public int checksumToKeep() {
             return checksum != MessageChecksum.NONE ? checksum : MessageChecksum.of(buffer, offset, length);
         }

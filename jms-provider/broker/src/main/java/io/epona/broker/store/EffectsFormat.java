@@ -15,16 +15,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The active version of the effects schema: the highest one that may be written. A single broker activates {@link #SUPPORTED}
- * before it serves, a cluster once every node supports it. The active version is stored in the journal and never falls.
+ * The active version of the effects schema: the highest one that may be written. A single broker activates {@link
+ * #SUPPORTED} before it accepts clients, a cluster once every node supports it. The active version is stored in the
+ * journal and never decreases.
  *
- * <p>Code that writes something new asks {@link #allows} first. Every record carries the active version, so a field of a
- * later version reads as absent on all nodes, and an effect of a later version is rejected before it reaches the journal.
+ * <p>Code that writes a new effect or field checks {@link #allows} first. Every record carries the active version, so a
+ * field of a later version reads as absent on all nodes, and an effect of a later version is rejected before it reaches
+ * the journal.
  *
  * <p>Event loop only.
  */
 public final class EffectsFormat implements Recorded {
-    /** The version of a journal that names none, and the highest that a node supports if it advertises none. */
+    /** The version assumed for a journal that records none, and for a node that advertises none. */
     public static final int BASELINE = 6;
 
     /** The highest version that this build reads and writes. */
@@ -56,8 +58,8 @@ public final class EffectsFormat implements Recorded {
     }
 
     /**
-     * Raises the active version to one that all readers of the journal support, as far as this build does. Does nothing
-     * within a group.
+     * Raises the active version to one that all readers of the journal support, capped at {@link #SUPPORTED}. Does
+     * nothing while a group is open.
      */
     public void activate(int version, EffectWriter effects) {
         int next = Math.min(version, SUPPORTED);
@@ -79,9 +81,9 @@ public final class EffectsFormat implements Recorded {
     }
 
     /**
-     * Recovery: applies one effect if it activates a version.
+     * Applies an effect during recovery if it activates a version.
      *
-     * @return false if it is another effect
+     * @return false for any other effect
      */
     public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
         if (type != FormatActivatedDecoder.TEMPLATE_ID) {

@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes the effects about history, by way of an {@link EffectWriter}. Writes nothing while a node of the cluster does not
- * support them; the leader then knows these facts until it stops.
+ * Encodes the effects on message history through an {@link EffectWriter}. Writes nothing while any cluster node does
+ * not support them; the leader then keeps these facts in memory until it stops.
  */
 public final class HistoryEffects {
-    /** The effects version that has them. */
+    /** The effects version that introduced these effects. */
     public static final int VERSION = 7;
 
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
@@ -21,12 +21,11 @@ public final class HistoryEffects {
     private final EffectWriter effects;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
-    /** Writes to where that one writes. */
     public HistoryEffects(EffectWriter effects) {
         this.effects = effects;
     }
 
-    /** Messages are due at these times, or never. */
+    /** Records new due times for messages, which may be never. */
     public void rescheduled(long[] numbers, long[] duesMs, boolean endsGroup) {
         if (!effects.format().allows(VERSION)) {
             return;
@@ -45,7 +44,7 @@ public final class HistoryEffects {
         effects.commit(endsGroup);
     }
 
-    /** Messages to this name, up to a number, belong to a destination that was deleted. */
+    /** Records that the messages sent to this name, up to a message number, belong to a deleted destination. */
     public void deleted(boolean isQueue, String name, long lastMessage, boolean endsGroup) {
         if (!effects.format().allows(VERSION)) {
             return;
@@ -63,8 +62,8 @@ public final class HistoryEffects {
     }
 
     /**
-     * A large transaction has delivered to these destinations. Writes nothing if they are unknown (null) or too many for a
-     * record: readers then assume all.
+     * Records the destinations that a large transaction delivered to. Writes nothing if they are unknown (null) or too
+     * many for one record; readers then assume all destinations.
      */
     public void committed(long transaction, long lastMessage, int[] destinations, boolean endsGroup) {
         if (!effects.format().allows(VERSION)

@@ -5,32 +5,32 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.References;
 
-/** Tells the journal which parts of it the entries of queues refer to. Confined to the broker's loop. */
+/** Maintains the journal's reference counts for the records that queue entries refer to. Event loop only. */
 public final class LogReferences {
     private References journal;
-    /** The segment in which runs of messages were found last. */
+    /** The bounds of the segment that held the previous chunk's messages. */
     private long start;
 
     private long end;
 
-    /** Tells this journal from now on; called once, after recovery. */
+    /** Called once, after recovery. */
     public void open(References openedJournal) {
         journal = openedJournal;
     }
 
-    /** An entry refers to the journal, if its message is there. */
+    /** Adds the reference of an entry, if its message is in the journal. */
     public void retain(EntryChunk chunk, int index) {
         retain(chunk.position(index), chunk.share(index));
     }
 
-    /** As {@link #retain(EntryChunk, int)}, for an entry in the making. */
+    /** Like {@link #retain(EntryChunk, int)}, for an entry that is being created. */
     public void retain(long position, int share) {
         if (position >= 0) {
             journal.retain(position, share);
         }
     }
 
-    /** An entry does not refer to the journal any more. */
+    /** Removes the reference of an entry, if its message is in the journal. */
     public void release(EntryChunk chunk, int index) {
         if (chunk.position(index) >= 0) {
             journal.release(chunk.position(index), chunk.share(index));
@@ -38,8 +38,8 @@ public final class LogReferences {
     }
 
     /**
-     * All entries of a queue refer to the journal. Whoever takes over from another node serves nobody before that is told, so
-     * runs of messages are told as a whole, as far as they lie in one segment.
+     * Adds the references of all entries of a queue. A new leader serves no client until this is done, so a chunk that
+     * lies in one segment is counted in a single call.
      */
     public void retainAll(MessageQueue queue) {
         queue.forEachChunk(this::retainRun);
@@ -52,7 +52,7 @@ public final class LogReferences {
         }
         boolean isTogether = chunk.lowestPosition() >= start && chunk.highestPosition() < end;
         if (!isTogether && chunk.lowestPosition() >= journal.oldestPosition()) {
-            // Mostly the next runs lie there, too.
+            // The following chunks usually lie in the same segment.
             JournalSegment segment = journal.segment(chunk.lowestPosition());
             start = segment.basePosition();
             end = start + segment.length();

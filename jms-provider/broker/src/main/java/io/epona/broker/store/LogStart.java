@@ -10,11 +10,12 @@ import io.epona.journal.RecordView;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Where the log must start, according to its own records: this tells dropped segments from missing ones. Each drop is preceded
- * by a record, which is synced before a file is deleted and lies behind all that is dropped. Confined to the recovering thread.
+ * The position at which the log must start according to its own records, which distinguishes dropped segments from
+ * missing ones. Each drop is preceded by a record that lies after everything dropped and is synced before a file is
+ * deleted. Confined to the recovery thread.
  */
 public final class LogStart {
-    /** The type of that record. It names a position, so it is only valid in the log that it was written to. */
+    /** The type of that record. It contains a position, so it is valid only in the log it was written to. */
     public static final int TYPE = SegmentsDroppedEncoder.TEMPLATE_ID;
 
     /** Effects version 6 records that segments were dropped, but not which. */
@@ -46,7 +47,7 @@ public final class LogStart {
                 .position();
     }
 
-    /** Is given every record that recovery reads. */
+    /** Called with every record that recovery reads. */
     public void onRecord(RecordView view) {
         if (view.type() == TYPE) {
             position = read(view);

@@ -9,7 +9,7 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.MutableDirectBuffer;
 
-/** Claims and encodes the effects that put a message into queues; the {@link EffectWriter} commits them. */
+/** Encodes the effects that put a message into queues; the {@link EffectWriter} commits them. */
 final class MessageEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 

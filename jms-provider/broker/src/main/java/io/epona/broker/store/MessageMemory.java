@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Messages that are in memory and nowhere else: non-persistent ones, and those of open transactions. Each is in a slot with
- * a reference count. Slots, and arrays of common lengths, are reused.
+ * Stores the messages that exist only in memory: non-persistent ones, and those of open transactions. Each occupies a
+ * reference-counted slot. Slots and arrays of common sizes are reused.
  *
- * <p>A message is named by a handle: its slot in the low 32 bits, the slot's generation above. Releasing the last reference
- * advances the generation, so a stale handle throws {@link IllegalStateException} instead of naming the slot's next message.
- * A handle is never negative.
+ * <p>A handle identifies a message: the slot in the low 32 bits, the slot's generation above them. Releasing the last
+ * reference advances the generation, so a stale handle throws {@link IllegalStateException} instead of resolving to the
+ * slot's next message. A handle is never negative.
  */
 public final class MessageMemory {
     private static final int MIN_CLASS_SHIFT = 8;
     private static final int MAX_CLASS_SHIFT = 17;
     private static final int POOLED_PER_CLASS = 256;
-    /** Pooled arrays are not counted as used, so those of one length take this fraction of the limit at most. */
+    /** Pooled arrays do not count as used, so each size class may pool at most this fraction of the limit. */
     private static final int POOL_PARTS = 32;
 
     private final List<ArrayDeque<byte[]>> pools = new ArrayList<>();
@@ -36,11 +36,7 @@ public final class MessageMemory {
     private int slotCount;
     private long used;
 
-    /**
-     * An empty memory.
-     *
-     * @param limit in bytes, beyond which {@link #isFull()} says so; nothing is refused
-     */
+    /** @param limit the budget in bytes, which {@link #isFull()} reports on; this class does not enforce it */
     public MessageMemory(long limit) {
         this.limit = limit;
         for (int shift = MIN_CLASS_SHIFT; shift <= MAX_CLASS_SHIFT; shift++) {
@@ -48,7 +44,7 @@ public final class MessageMemory {
         }
     }
 
-    /** Bytes that messages take. */
+    /** The bytes that messages occupy. */
     public long used() {
         return used;
     }
@@ -63,7 +59,7 @@ public final class MessageMemory {
         return used >= limit;
     }
 
-    /** Whether twice the budget is used up: what cannot spill must be refused. */
+    /** Whether twice the budget is used, so that messages that cannot spill to disk must be rejected. */
     public boolean isExhausted() {
         return used >= 2 * limit;
     }
@@ -87,7 +83,7 @@ public final class MessageMemory {
         references[slot(handle)] += count;
     }
 
-    /** Drops a reference; with the last one the message is gone. */
+    /** Removes a reference; the last one frees the slot. */
     public void release(long handle) {
         int slot = slot(handle);
         if (--references[slot] == 0) {
@@ -103,14 +99,13 @@ public final class MessageMemory {
         }
     }
 
-    /** The message with its checksum, seen through a view that this wraps around it. */
+    /** Returns the message and its checksum, wrapping the given view around its bytes. */
     public StoredMessage message(long handle, NioBuffer view) {
         int slot = slot(handle);
         view.wrap(contents[slot]);
         return new StoredMessage(view, 0, lengths[slot], checksums[slot]);
     }
 
-    /** Length of the message. */
     public int length(long handle) {
         return lengths[slot(handle)];
     }

@@ -8,7 +8,7 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.journal.RecordView;
 import org.agrona.DirectBuffer;
 
-/** A record of the journal that holds a message, be it where it was added or where it was copied to. Not thread-safe. */
+/** Decodes a journal record that contains a message, either the original or a relocated copy. Not thread-safe. */
 public final class MessageRecord {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder added = new MessageAddedDecoder();
@@ -24,13 +24,13 @@ public final class MessageRecord {
     private int checksum;
 
     /**
-     * Looks at a record; what this says of it holds as long as the view.
+     * Decodes a record. The results are valid as long as the view is.
      *
-     * @return false if it is not of that kind
+     * @return false if the record contains no message
      */
     public boolean wrap(RecordView view) {
         if (buffer != view.buffer()) {
-            // To write what is there already would be work for the garbage collector.
+            // Skipping a redundant store avoids the garbage collector's write barrier.
             buffer = view.buffer();
         }
         transaction = 0;
@@ -82,17 +82,17 @@ public final class MessageRecord {
         return transaction;
     }
 
-    /** Where that transaction has sent the message to, 0 if that does not outlive the broker. */
+    /** The destination that the large transaction sent the message to, 0 if it does not survive a restart. */
     public int destination() {
         return destination;
     }
 
-    /** The broker's number of the message; of one of a large transaction, its place among those of the transaction. */
+    /** The broker's message number or, in a large transaction, the message's ordinal within the transaction. */
     public long number() {
         return number;
     }
 
-    /** Whether a restart skips it. */
+    /** Whether recovery skips the message. */
     public boolean isSpilled() {
         return isSpilled;
     }
@@ -102,17 +102,15 @@ public final class MessageRecord {
         return new StoredMessage(buffer, offset, length, checksum);
     }
 
-    /** Where the encoded message is, from {@link #offset()}. */
+    /** The buffer that holds the encoded message at {@link #offset()}. */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** Where in the buffer the message begins. */
     public int offset() {
         return offset;
     }
 
-    /** Length of the encoded message. */
     public int length() {
         return length;
     }

@@ -21,16 +21,16 @@ import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /**
- * Copies encoded messages for another queue. What is not said to change stays as it was sent, what a newer client added
- * included. Holds one copy at a time. Not thread-safe.
+ * Copies encoded messages for another queue. All other fields stay as they were sent, including any that a newer client
+ * added. Holds one copy at a time. Not thread-safe.
  */
 public final class MessageRewriter {
     private static final byte[] NOTHING = {};
 
-    /** Whether a message was replayed. */
+    /** The name of the property that marks a replayed message. */
     private static final byte[] REPLAYED = "JMS_Epona_Replayed".getBytes(StandardCharsets.UTF_8);
 
-    /** Where properties say how many there are, and where the first one begins. */
+    /** The offsets of the entry count and of the first entry in encoded properties. */
     private static final int COUNT_OFFSET = Protocol.HEADER_LENGTH + ValuesEncoder.BLOCK_LENGTH + Short.BYTES;
 
     private static final int FIRST_OFFSET = COUNT_OFFSET + Short.BYTES;
@@ -43,9 +43,9 @@ public final class MessageRewriter {
     private record Value(byte[] name, ValueKind kind, long bits, byte[] content) {}
 
     /**
-     * Copies a message with another destination; the copy is valid until the next one is made.
+     * Copies a message with a new destination. The copy is valid until the next call.
      *
-     * @param dueMs here and below, until when the copy waits; 0 if it is ready at once
+     * @param dueMs the due time of the copy, 0 if it is ready at once; likewise in the other methods
      */
     public StoredMessage toQueue(StoredMessage source, String queue, long dueMs) {
         begin(source, queue);
@@ -55,11 +55,11 @@ public final class MessageRewriter {
     }
 
     /**
-     * Copies a message with further properties, which never expires.
+     * Copies a message, adding properties and clearing its expiration.
      *
-     * @param properties texts, flags, longs and ints; each takes the place of a property of that name. If the message has
-     *     properties that cannot be read, it keeps those and gets none of these
-     * @return the copy, until the next one is made
+     * @param properties strings, booleans, longs and ints, each replacing any property of the same name. If the
+     *     message's own properties cannot be decoded, they are kept and none are added
+     * @return the copy, valid until the next call
      */
     public StoredMessage toQueue(StoredMessage source, String queue, Map<String, Object> properties, long dueMs) {
         begin(source, queue);
@@ -72,15 +72,15 @@ public final class MessageRewriter {
     }
 
     /**
-     * Copies a message that comes again, and says so: it never expires. Quicker than to give it other
-     * properties, since there may be millions of them.
+     * Copies a message for a replay, marking it as replayed and clearing its expiration. Faster than adding arbitrary
+     * properties, because a replay may cover millions of messages.
      */
     public StoredMessage toQueueAgain(StoredMessage source, String queue, long dueMs) {
         begin(source, queue);
         return again(source, dueMs);
     }
 
-    /** As {@link #toQueueAgain}, but the message keeps its destination. */
+    /** Like {@link #toQueueAgain}, but the message keeps its destination. */
     public StoredMessage thereAgain(StoredMessage source, long dueMs) {
         message.wrap(source.buffer(), source.offset(), source.length());
         length = 0;
@@ -112,7 +112,7 @@ public final class MessageRewriter {
         return new StoredMessage(copy, 0, length);
     }
 
-    /** Whether one more property can be written behind these: they are as this version writes them, without that one. */
+    /** Whether the replay property can simply be appended: the properties use this version's layout and lack it. */
     private static boolean isExtensible(DirectBuffer buffer, int start, int length) {
         if (length < FIRST_OFFSET) {
             return false;
@@ -142,7 +142,7 @@ public final class MessageRewriter {
         return false;
     }
 
-    /** Copies properties with one more, as {@link #write} would write them. */
+    /** Copies the properties and appends the replay property, in the layout that {@link #write} produces. */
     private void appendReplayed(int start, int formerLength) {
         int field = length;
         length += Integer.BYTES;
@@ -169,7 +169,7 @@ public final class MessageRewriter {
         copy.putInt(field, length - field - Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Copies the fixed block, and writes the new destination behind it. */
+    /** Copies the fixed block and appends the new destination. */
     private void begin(StoredMessage source, String queue) {
         message.wrap(source.buffer(), source.offset(), source.length());
         length = 0;
@@ -182,7 +182,7 @@ public final class MessageRewriter {
         length += Short.BYTES + name.length;
     }
 
-    /** Copies what lies from one offset of the message's buffer to another. */
+    /** Copies a range of the source message's buffer. */
     private void append(int from, int to) {
         copy.checkLimit(length + to - from);
         copy.putBytes(length, message.buffer(), from, to - from);
@@ -204,7 +204,7 @@ public final class MessageRewriter {
         copy.putInt(field, length - field - Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The properties that stay; null if they are not what they should be. */
+    /** Returns the properties that are not replaced, or null if the encoding is malformed. */
     private static List<Value> read(byte[] encoded, Map<String, Object> others) {
         List<Value> values = new ArrayList<>();
         if (encoded.length == 0) {
@@ -229,7 +229,7 @@ public final class MessageRewriter {
             }
             return decoder.limit() == encoded.length ? values : null;
         } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException e) {
-            // What a faulty client encoded is passed on as it is.
+            // Malformed properties from a faulty client are passed on unchanged.
             return null;
         }
     }

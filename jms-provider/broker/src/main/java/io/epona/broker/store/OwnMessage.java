@@ -11,7 +11,7 @@ import io.epona.protocol.wire.ValuesEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Encodes messages of the broker's own. Holds one at a time. Not thread-safe. */
+/** Encodes messages that the broker itself produces. Holds one at a time. Not thread-safe. */
 public final class OwnMessage {
     private static final short PRIORITY = 4;
     private static final byte[] NOTHING = {};
@@ -20,19 +20,19 @@ public final class OwnMessage {
     private final NioBuffer message = NioBuffer.growable(4096);
 
     /**
-     * What there is to say of one.
+     * The content of a message.
      *
-     * @param properties texts and longs
+     * @param properties strings and longs
      */
     public record Fields(
             boolean isForQueue, String destination, String id, Map<String, Object> properties, String body) {}
 
-    /** A persistent message; valid until the next one is made. */
+    /** Encodes a persistent text message, valid until the next call. */
     public StoredMessage encode(Fields fields, long nowMs) {
         return encode(fields, BodyKind.TEXT, bytes(fields.body()), nowMs);
     }
 
-    /** As {@link #encode(Fields, long)}, with a body of another kind in place of the fields' text. */
+    /** Like {@link #encode(Fields, long)}, with the given body instead of the fields' text. */
     public StoredMessage encode(Fields fields, BodyKind kind, byte[] body, long nowMs) {
         byte[] destination = bytes(fields.destination());
         byte[] id = bytes(fields.id());

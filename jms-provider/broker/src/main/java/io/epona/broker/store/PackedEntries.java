@@ -9,19 +9,21 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * A run of entries of a queue in few bytes, for a checkpoint. Of each entry: how much its number is greater than the
- * one before, how many multiples of 8 its position is away from the one before (zigzag), length, traits, expiration,
- * and until when it waits, each as a variable-length integer of 7 bits a byte, the lowest first. Before the first entry
- * number and position are 0. Behind the last one are the groups of all, in 8 bytes each, if any of them has one.
+ * The compact encoding of a chunk of queue entries in a checkpoint.
  *
- * <p>Holds one run at a time. Not thread-safe.
+ * <p>Each entry has the number's delta to the previous entry, the position's delta in multiples of 8 (zigzag), length,
+ * traits, expiration and due time. Each is a varint of 7 bits per byte, least significant first. The first entry's
+ * deltas are relative to 0. If any entry has a message group, the groups of all entries follow the last entry, 8 bytes
+ * each.
+ *
+ * <p>Holds one chunk at a time. Not thread-safe.
  */
 public final class PackedEntries {
     private static final int MAX_VARINT_LENGTH = 10;
     private static final int FIELDS = 6;
 
     private static final int POSITION_SHIFT = 3;
-    /** The lowest bits of traits are not used in a run. */
+    /** The lowest bits of the traits are not stored. */
     private static final int TRAITS_SHIFT = 2;
 
     private static final int CONTINUES = 0x80;
@@ -31,7 +33,7 @@ public final class PackedEntries {
     private int length;
     private int count;
     private long lastNumber;
-    /** Of each entry its group as it is packed, or its number as it is unpacked. */
+    /** Each entry's message group while packing, or its number while unpacking. */
     private final LongArrayList values = new LongArrayList();
 
     byte[] bytes() {
@@ -51,7 +53,7 @@ public final class PackedEntries {
         return lastNumber;
     }
 
-    /** Packs the entries that outlive the broker. */
+    /** Packs the entries that survive a restart. */
     void pack(EntryChunk chunk) {
         int maxLength = chunk.size() * (FIELDS * MAX_VARINT_LENGTH + Long.BYTES);
         if (bytes.length < maxLength) {
@@ -106,7 +108,7 @@ public final class PackedEntries {
     /**
      * Restores entries into a queue.
      *
-     * @param packedLength of the entries with what is behind them
+     * @param packedLength the size of the entries including the trailing message groups
      */
     public void unpack(
             DirectBuffer buffer, int offset, int packedLength, int entryCount, MessageQueue queue, int priority) {

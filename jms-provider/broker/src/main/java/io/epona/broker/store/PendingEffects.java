@@ -9,11 +9,11 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the effects of large transactions, by way of an {@link EffectWriter}. */
+/** Encodes the effects of large transactions through an {@link EffectWriter}. */
 public final class PendingEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
-    /** No more routes than this in one record. */
+    /** Maximum number of routes in one record. */
     private static final int MAX_ROUTES = 4096;
 
     private final EffectWriter effects;
@@ -23,21 +23,20 @@ public final class PendingEffects {
     private final PendingCommittedEncoder committed = new PendingCommittedEncoder();
     private final PackedEntries packed = new PackedEntries();
 
-    /** Writes to where that one writes. */
     public PendingEffects(EffectWriter effects) {
         this.effects = effects;
     }
 
     /**
-     * What a message of a large transaction in progress is known by.
+     * Identifies a message of an open large transaction.
      *
-     * @param place of the message among those of the transaction, from 1 on
-     * @param destination number of the queue or topic that it was sent to, 0 for one that does not outlive the broker
-     * @param isSpilled whether a restart is to skip it
+     * @param place the message's ordinal within the transaction, starting at 1
+     * @param destination the number of its queue or topic, 0 for one that does not survive a restart
+     * @param isSpilled whether recovery skips the message
      */
     public record PendingFields(long transaction, long place, int destination, boolean isSpilled) {}
 
-    /** A transaction in progress has sent a message; where that is in the journal. */
+    /** Records a message sent by an open transaction, and returns its journal position. */
     public long added(PendingFields fields, StoredMessage message) {
         int length = HEADER
                 + PendingAddedEncoder.BLOCK_LENGTH
@@ -54,7 +53,7 @@ public final class PendingEffects {
         return effects.commit(true);
     }
 
-    /** A run of messages of one priority; those that do not outlive the broker are left out. */
+    /** Records a chunk of messages of one priority, omitting those that do not survive a restart. */
     public void indexed(long transaction, int destination, int priority, EntryChunk chunk) {
         packed.pack(chunk);
         if (packed.count() == 0) {
@@ -75,10 +74,10 @@ public final class PendingEffects {
     }
 
     /**
-     * A transaction takes effect; several records if it has very many routes.
+     * Records the commit of a transaction. A long list of routes takes several records.
      *
-     * @param shift what the numbers of its messages are greater by than their places
-     * @param routes pairs of a destination and of a queue that gets what was sent to it, in the order of destinations
+     * @param shift the value to add to a message's ordinal to get its message number
+     * @param routes pairs of a destination and a queue that receives its messages, ordered by destination
      * @param endsGroup false within a group
      */
     public void committed(long transaction, long shift, IntArrayList routes, boolean endsGroup) {
@@ -104,7 +103,7 @@ public final class PendingEffects {
         } while (start < routes.size());
     }
 
-    /** All queues of a destination are in one record, so that whoever reads it knows how many share its messages. */
+    /** Keeps all queues of a destination in one record, so that a reader knows how many queues share each message. */
     private static int endOfRoutes(IntArrayList routes, int start) {
         int end = Math.min(routes.size(), start + 2 * MAX_ROUTES);
         while (end < routes.size() && routes.getInt(end) == routes.getInt(end - 2)) {

@@ -10,33 +10,33 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * How far each producer got: the last sequence that was appended, and which ones up to it were refused. A repetition of a
- * sequence up to it is recognised here. Rebuilt from the journal. Confined to the broker's loop.
+ * Tracks each producer's last appended sequence number and its rejected sequences, in order to detect duplicate sends.
+ * Rebuilt from the journal. Event loop only.
  */
 public final class Producers implements Recorded {
     private static final long NOWHERE = Long.MAX_VALUE;
 
-    /** What one takes in the log, roughly. */
+    /** The approximate size of one producer's record in the log. */
     private static final int RECORD_LENGTH = 48;
 
     private static final int PRODUCER_BYTES = 256;
     private static final int RANGE_BYTES = 96;
 
     private final Long2ObjectHashMap<Progress> byId = new Long2ObjectHashMap<>();
-    /** Those that no session stands for, and since when, in the order of that. */
+    /** The producers without a session, and since when, oldest first. */
     private final Map<Long, Long> abandoned = new LinkedHashMap<>();
 
-    /** Of the rejections of all producers. */
+    /** The number of rejection ranges over all producers. */
     private long rangeCount;
 
     private static final class Progress {
         private long lastSequence;
-        /** Where the journal says so, and the oldest place where it speaks of a refusal. */
+        /** The journal positions of the last sequence and of the oldest recorded rejection. */
         private long position = NOWHERE;
 
         private long rejectedPosition = NOWHERE;
         private Rejections rejections;
-        /** The first of them that the journal does not speak of yet. */
+        /** The first rejected sequence that is not in the journal yet. */
         private long firstUnrecorded = NOWHERE;
     }
 
@@ -55,7 +55,7 @@ public final class Producers implements Recorded {
         return progress == null ? 0 : progress.lastSequence;
     }
 
-    /** Notes that a sequence was dealt with, without a trace in the journal. */
+    /** Notes that a sequence was processed without writing to the journal. */
     public void advance(long producerId, long sequence) {
         Progress progress = progress(producerId);
         progress.lastSequence = Math.max(progress.lastSequence, sequence);
@@ -64,14 +64,14 @@ public final class Producers implements Recorded {
     /** Notes that a sequence was appended to the journal at a position. */
     public void advance(long producerId, long sequence, long position) {
         Progress progress = progress(producerId);
-        // Reclaim says older things again.
+        // Compaction rewrites older sequences.
         if (sequence >= progress.lastSequence) {
             progress.lastSequence = sequence;
             progress.position = position;
         }
     }
 
-    /** Notes that a sequence was refused, as the journal says at a position. */
+    /** Notes a rejected sequence that the journal records at a position. */
     public void reject(long producerId, long sequence, ErrorCode code, long position) {
         advance(producerId, sequence, position);
         Progress progress = byId.get(producerId);
@@ -79,7 +79,7 @@ public final class Producers implements Recorded {
         progress.rejectedPosition = Math.min(progress.rejectedPosition, position);
     }
 
-    /** Notes that a sequence was refused; {@link #recordRefusals} tells the journal. */
+    /** Notes a rejected sequence that {@link #recordRefusals} writes to the journal later. */
     public void refuse(long producerId, long sequence, ErrorCode code) {
         advance(producerId, sequence);
         Progress progress = byId.get(producerId);
@@ -96,7 +96,7 @@ public final class Producers implements Recorded {
         rangeCount += progress.rejections.rangeCount();
     }
 
-    /** What all count against the heap budget. */
+    /** The bytes that all producers count against the heap budget. */
     public long heapBytes() {
         return (long) PRODUCER_BYTES * byId.size() + RANGE_BYTES * rangeCount;
     }
@@ -109,15 +109,15 @@ public final class Producers implements Recorded {
         return progress;
     }
 
-    /** Why a sequence of a producer was refused, null if it was not. */
+    /** Why a producer's sequence was rejected, null if it was not. */
     public ErrorCode rejection(long producerId, long sequence) {
         Progress progress = byId.get(producerId);
         return progress == null || progress.rejections == null ? null : progress.rejections.get(sequence);
     }
 
     /**
-     * Writes the refusals of a producer that the journal does not speak of yet: before any effect that lets it seem as if
-     * the refused sequences had been accepted.
+     * Writes a producer's rejections that are not in the journal yet. Must precede any effect that would make the
+     * rejected sequences appear accepted.
      */
     public void recordRefusals(long producerId, EffectWriter effects) {
         Progress progress = byId.get(producerId);
@@ -132,20 +132,20 @@ public final class Producers implements Recorded {
         progress.firstUnrecorded = NOWHERE;
     }
 
-    /** The refused sequences of a producer with their reasons, in order; of very many the latest. */
+    /** A producer's rejected sequences with their reasons, in order; only the latest if there are very many. */
     public Map<Long, ErrorCode> rejections(long producerId) {
         Progress progress = byId.get(producerId);
         return progress == null || progress.rejections == null ? Map.of() : progress.rejections.all();
     }
 
-    /** Forgets a producer; whether anything was known of it. */
+    /** Forgets a producer, and returns whether it had a sequence. */
     public boolean forget(long producerId) {
         abandoned.remove(producerId);
         Progress progress = remove(producerId);
         return progress != null && progress.lastSequence != 0;
     }
 
-    /** The session of a producer has ended, and its client may come back to it. */
+    /** Notes that a producer's session has ended; its client may still resume it. */
     public void abandon(long producerId, long nowMs) {
         if (byId.containsKey(producerId)) {
             abandoned.remove(producerId);
@@ -153,22 +153,22 @@ public final class Producers implements Recorded {
         }
     }
 
-    /** Likewise for all, as when the broker starts. */
+    /** Marks all producers as abandoned, as at startup. */
     public void abandonAll(long nowMs) {
         byId.forEachLong((producerId, progress) -> abandoned.put(producerId, nowMs));
     }
 
-    /** A session stands for a producer. */
+    /** Notes that a producer has a session. */
     public void adopt(long producerId) {
         abandoned.remove(producerId);
     }
 
     /**
-     * Forgets those that were abandoned at a time or before.
+     * Forgets the producers that were abandoned at or before a time.
      *
      * @param effects writes to the journal
-     * @param limit of producers in one go
-     * @return whether that was all
+     * @param limit the maximum number of producers in this call
+     * @return whether none are left to forget
      */
     public boolean forgetAbandoned(long untilMs, EffectWriter effects, int limit) {
         int left = limit;
@@ -217,7 +217,7 @@ public final class Producers implements Recorded {
         return left[0] > 0;
     }
 
-    /** @return where the first one is */
+    /** @return the position of the first record written */
     private static long recordRejections(long producerId, Progress progress, EffectWriter effects) {
         long first = NOWHERE;
         if (progress.rejections != null) {

@@ -4,29 +4,30 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Part of the broker's state, apart from messages, that is in the journal. When the log loses its oldest segment, all that only
- * this segment says of it has to be said again, and a checkpoint has to say all of it: what is left out there is lost.
+ * A part of the broker's state, other than messages, that is stored in the journal. Before compaction drops the oldest
+ * segment, everything recorded only there must be rewritten, and a checkpoint must contain all of the state. Anything
+ * omitted is lost.
  */
 public interface Recorded {
-    /** What there is to say in a checkpoint, piece by piece; what has changed meanwhile the log says after it. */
+    /** The steps that write this state to a checkpoint. Changes made in the meantime follow in the log. */
     List<Consumer<EffectWriter>> statements();
 
     /**
-     * Writes again what the journal says of it before a position.
+     * Rewrites the records of this state that lie before a position.
      *
      * @param effects writes to the journal
-     * @param limit of statements in one go
-     * @return whether that was all
+     * @param limit the maximum number of items in this call
+     * @return whether the rewrite is complete
      */
     boolean recordAgain(long position, EffectWriter effects, int limit);
 
-    /** What is said again takes about so much in the log, if that is much. */
+    /** The approximate size of the rewritten records in the log; may be 0 if it is small. */
     default long recordedLength() {
         return 0;
     }
 
-    /** The log begins at a position. */
+    /** Called when the log has been truncated to start at a position. */
     default void forgetBefore(long position) {
-        // Most parts note where they are spoken of when they say it again.
+        // Most implementations update their positions when they rewrite their records.
     }
 }

@@ -6,21 +6,23 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The latest rejected sequences of a producer, as ranges: one that retries while the broker is full must not make it fuller.
- * Event loop only.
+ * The latest rejected sequences of a producer, stored as ranges so that a producer that retries while the broker is
+ * full does not use more memory. Event loop only.
  */
 final class Rejections {
-    /** A client learns of a rejection when it comes; a resume repeats those that may have been lost on the way. */
+    /**
+     * A client normally receives a rejection at once; a resume repeats only those that may have been lost in transit.
+     */
     static final int LIMIT = 32_768;
 
-    /** By the first sequence of each; they do not overlap. */
+    /** Keyed by first sequence; the ranges do not overlap. */
     private final NavigableMap<Long, Range> ranges = new TreeMap<>();
 
     private int count;
 
     private record Range(long last, ErrorCode code) {}
 
-    /** Does nothing for a sequence that is known, as when compaction has repeated its record. */
+    /** Ignores a known sequence, for example when compaction has rewritten its record. */
     void add(long sequence, ErrorCode code) {
         if (get(sequence) != null) {
             return;
@@ -47,7 +49,7 @@ final class Rejections {
                 : range.getValue().code();
     }
 
-    /** A copy of those from a sequence on, in order. */
+    /** Returns a copy of the rejections from a sequence on, in order. */
     Map<Long, ErrorCode> from(long first) {
         Map<Long, ErrorCode> all = new TreeMap<>();
         Long floor = ranges.floorKey(first);

@@ -5,7 +5,7 @@ import io.epona.broker.effects.MessagesReturnedEncoder;
 import io.epona.protocol.Durability;
 import org.agrona.MutableDirectBuffer;
 
-/** Writes that messages came back. Nobody waits for it, so it asks for no sync of its own. */
+/** Records that messages were requeued. No client waits for that, so it requests no fsync of its own. */
 public final class ReturnWriter {
     private static final int MAX_MESSAGES = 2048;
 
@@ -13,19 +13,18 @@ public final class ReturnWriter {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MessagesReturnedEncoder encoder = new MessagesReturnedEncoder();
 
-    /** Writes to where these effects go. */
     public ReturnWriter(EffectWriter effects) {
         this.effects = effects;
     }
 
-    /** Messages of a queue came back; nothing if there are none, several records if they are very many. */
+    /** Records requeued messages of a queue: nothing for an empty list, several records for a long one. */
     public void messagesReturned(int queue, ReturnedMessages messages) {
         if (messages.size() > 0) {
             effects.need(Durability.OS).run(() -> messagesRescheduled(queue, messages));
         }
     }
 
-    /** Messages of a queue wait until another time; somebody may wait for that to be durable. */
+    /** Records new due times for messages of a queue. A client may be waiting for that to be durable. */
     public void messagesRescheduled(int queue, ReturnedMessages messages) {
         for (int start = 0; start < messages.size(); start += MAX_MESSAGES) {
             write(queue, messages, start, Math.min(messages.size(), start + MAX_MESSAGES));

@@ -3,16 +3,15 @@ package io.epona.broker.store;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
-/** Messages of one queue that came back together, for {@link ReturnWriter}. Not thread-safe. */
+/** Messages of one queue that were requeued together, for {@link ReturnWriter}. Not thread-safe. */
 public final class ReturnedMessages {
-    /** What is larger is given up again: once in a while a transaction of very many is rolled back. */
+    /** Larger lists are trimmed after use, because a very large transaction is rolled back only occasionally. */
     private static final int KEPT_CAPACITY = 64 * 1024;
 
     private final LongArrayList numbers = new LongArrayList();
     private final IntArrayList deliveryCounts = new IntArrayList();
     private final LongArrayList duesMs = new LongArrayList();
 
-    /** Begins anew. */
     public void clear() {
         boolean isLarge = numbers.size() > KEPT_CAPACITY;
         numbers.clear();
@@ -25,11 +24,7 @@ public final class ReturnedMessages {
         }
     }
 
-    /**
-     * Adds a message.
-     *
-     * @param dueMs when it may be delivered again, 0 for at once
-     */
+    /** @param dueMs when the message may be redelivered, 0 for immediately */
     public void add(long number, int deliveryCount, long dueMs) {
         numbers.addLong(number);
         deliveryCounts.addInt(deliveryCount);

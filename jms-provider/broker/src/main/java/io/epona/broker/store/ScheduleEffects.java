@@ -8,21 +8,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the effects of schedules, by way of an {@link EffectWriter}. */
+/** Encodes the effects of schedules through an {@link EffectWriter}. */
 public final class ScheduleEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
-    /** In front of each text. */
+    /** The size of the length prefix of each string. */
     private static final int PREFIX = ScheduleCreatedEncoder.bodyHeaderLength();
 
     private final EffectWriter effects;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
-    /** Writes to where that one writes. */
     public ScheduleEffects(EffectWriter effects) {
         this.effects = effects;
     }
 
-    /** What there is to say of a schedule. */
+    /** The definition of a schedule. */
     public record Fields(
             long schedule,
             boolean isForQueue,
@@ -34,9 +33,9 @@ public final class ScheduleEffects {
             String body) {}
 
     /**
-     * A schedule exists.
+     * Records that a schedule exists.
      *
-     * @param endsGroup false if what follows belongs to it
+     * @param endsGroup false if the next effect belongs to the same group
      */
     public void created(Fields fields, boolean endsGroup) {
         byte[] body = bytes(fields.body());
@@ -72,7 +71,7 @@ public final class ScheduleEffects {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A schedule exists no longer. */
+    /** Records the deletion of a schedule. */
     public void deleted(long schedule) {
         MutableDirectBuffer buffer =
                 effects.claim(ScheduleDeletedEncoder.TEMPLATE_ID, HEADER + ScheduleDeletedEncoder.BLOCK_LENGTH);

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run of the audit: every owner of references adds what it holds, queues first, and {@link #finish} compares the recomputed
- * counts with the live ones. It reads no message and changes nothing. Event loop only, between two duty cycles.
+ * One run of the reference audit. Every owner of references adds what it holds, queues first, and {@link #finish}
+ * compares the recomputed counts with the live ones. Reads no message and changes nothing. Event loop only, between two
+ * duty cycles.
  */
 public final class StateAudit {
     /** One fault can affect millions of entries. */
@@ -53,7 +54,9 @@ public final class StateAudit {
         add(queue, true);
     }
 
-    /** As {@link #addQueue}, for messages that no consumer can get, such as those of an uncommitted transaction. */
+    /**
+     * Like {@link #addQueue}, for messages that no consumer can receive, such as those of an uncommitted transaction.
+     */
     public void addUnserved(MessageQueue queue) {
         add(queue, false);
     }
@@ -103,7 +106,7 @@ public final class StateAudit {
         return queues.containsKey(queue);
     }
 
-    /** Whether a queue that somebody refers to was added; reports it if not. */
+    /** Returns whether a referenced queue was added, and reports a discrepancy if not. */
     public boolean checkKnown(MessageQueue queue) {
         boolean isKnown = has(queue);
         if (!isKnown) {

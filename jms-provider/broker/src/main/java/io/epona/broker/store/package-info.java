@@ -1,5 +1,5 @@
 /**
- * What the broker remembers: effects on their way into the journal, messages that live in memory only, and how far each
- * producer got. Confined to the broker's event loop.
+ * The broker's storage layer: encoding of effects for the journal, in-memory messages, and producer sequences. Confined
+ * to the broker's event loop.
  */
 package io.epona.broker.store;

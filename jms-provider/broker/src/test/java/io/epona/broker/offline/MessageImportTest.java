@@ -116,7 +116,7 @@ class MessageImportTest {
             PortableMessage other = message("topic://news", "subscriptions", subscription("client"));
             BadMessageException e = assertThrows(BadMessageException.class, () -> open.add(other));
             assertEquals(
-                    "durable subscription is one to another topic: clientId=client name=ticker topic=news",
+                    "durable subscription belongs to another topic: clientId=client name=ticker topic=news",
                     e.getMessage());
         }
     }

@@ -59,7 +59,7 @@ class MessageWriterTest {
     })
     void shouldRefuseNumbersThatTheirTypeCannotHold(String type, long value) {
         assertEquals(
-                "value is not of its type: field=properties.count type=" + type,
+                "value does not match its type: field=properties.count type=" + type,
                 problem(fields("properties", Map.of("count", Map.of(type, value)))));
     }
 
@@ -79,16 +79,16 @@ class MessageWriterTest {
     @Test
     void shouldRefuseValuesThatDoNotCarryTheirType() {
         assertEquals(
-                "value must be an object of its type and itself: field=properties.count",
+                "value must be an object that maps its type to the value: field=properties.count",
                 problem(fields("properties", Map.of("count", 1L))));
         assertEquals(
-                "type of a value is unknown: field=properties.count type=integer",
+                "value type is unknown: field=properties.count type=integer",
                 problem(fields("properties", Map.of("count", Map.of("integer", 1L)))));
         assertEquals(
-                "value is not of its type: field=properties.letter type=char",
+                "value does not match its type: field=properties.letter type=char",
                 problem(fields("properties", Map.of("letter", Map.of("char", "ab")))));
         assertEquals(
-                "value is not of its type: field=properties.count type=double",
+                "value does not match its type: field=properties.count type=double",
                 problem(fields("properties", Map.of("count", Map.of("double", "much")))));
     }
 

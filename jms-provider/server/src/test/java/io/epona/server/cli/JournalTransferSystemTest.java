@@ -180,7 +180,7 @@ class JournalTransferSystemTest {
                 first,
                 "epona: line is wrong, nothing from it on was imported: line=4 imported=1 cause=line is not JSON:");
         assertEquals(ExitCode.FAILED, second.exitCode());
-        assertSays(second, "line=3 imported=1 cause=value is not of its type: field=properties.count type=short");
+        assertSays(second, "line=3 imported=1 cause=value does not match its type: field=properties.count type=short");
         assertEquals(ExitCode.OK, rest.exitCode(), () -> text(rest));
         assertEquals(ExitCode.FAILED, noHeader.exitCode());
         assertSays(

@@ -111,7 +111,7 @@ class JournalRepairSystemTest {
         CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
-        assertSays(repair, "note: queue is named after the messages in it: number=1 name=orders");
+        assertSays(repair, "note: queue name was restored from its messages: number=1 name=orders");
         assertEquals(List.of("second order", "third order"), copy.receiveAll("orders"));
     }
 
