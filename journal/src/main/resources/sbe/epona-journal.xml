@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What the journal itself writes; bodies of records are not its business. docs/journal-format.md says the rest. -->
+<!-- The journal's own structures; record bodies are opaque to it. See docs/journal-format.md. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.epona.journal.codec"
                    id="7667"
@@ -8,7 +8,7 @@
                    description="Segment and record headers of the journal, and its checkpoint"
                    byteOrder="littleEndian">
     <types>
-        <composite name="messageHeader" description="Says which message follows and how long its block is">
+        <composite name="messageHeader" description="Identifies the following message and the length of its block">
             <type name="blockLength" primitiveType="uint16"/>
             <type name="templateId" primitiveType="uint16"/>
             <type name="schemaId" primitiveType="uint16"/>
@@ -27,12 +27,12 @@
         <field name="segmentLength" id="2" type="int32" description="Length of the whole file"/>
         <field name="journalId" id="3" type="int64" description="Random; the same in all segments of a journal"/>
         <field name="basePosition" id="4" type="position" description="Position of offset 0 of this file"/>
-        <field name="previousEnd" id="5" type="position" description="Where the records of the previous segment end; -1 if this one has not begun"/>
+        <field name="previousEnd" id="5" type="position" description="End of the previous segment's records; -1 until this one starts"/>
         <field name="syncedPosition" id="6" type="position"
-               description="All before was synced when this was written; -1 in one that has not begun"/>
+               description="The log was synced up to here when this was written; -1 until the segment starts"/>
         <field name="createdMs" id="7" type="timeMs"/>
         <field name="formerBase" id="8" type="position"
-               description="Base of the segment that the file was before and whose bytes may follow; -1 if it is new"/>
+               description="For a recycled file, the base of its previous segment, whose bytes may follow; otherwise -1"/>
     </sbe:message>
 
     <sbe:message name="RecordHeader" id="2" blockLength="24" description="In front of each record's body">
@@ -46,7 +46,7 @@
     </sbe:message>
 
     <sbe:message name="Batch" id="3" blockLength="8" description="Body of a record of type -1">
-        <field name="syncedPosition" id="1" type="position" description="All before was synced when this was written"/>
+        <field name="syncedPosition" id="1" type="position" description="The log was synced up to here at write time"/>
     </sbe:message>
 
     <sbe:message name="CheckpointHeader" id="4" blockLength="40"
@@ -54,15 +54,15 @@
         <field name="crc" id="1" type="crc32c" description="Over the header's 56 bytes without these four"/>
         <field name="reserved" id="2" type="uint32" description="Zero"/>
         <field name="journalId" id="3" type="int64" description="As in the segments"/>
-        <field name="startPosition" id="4" type="position" description="The records from here on are to be read on top"/>
+        <field name="startPosition" id="4" type="position" description="Recovery replays the records from here on"/>
         <field name="endPosition" id="5" type="position"
-               description="Where the log has to reach: the blocks may hold effects of records up to here"/>
+               description="The log must reach this position: the blocks may reflect records up to here"/>
         <field name="createdMs" id="6" type="timeMs"/>
     </sbe:message>
 
     <sbe:message name="CheckpointBlockHeader" id="5" blockLength="8"
                  description="In front of each block of a checkpoint">
-        <field name="length" id="1" type="int32" description="Of the content; 0: the end, a CheckpointEnd follows"/>
+        <field name="length" id="1" type="int32" description="Length of the content; 0 if a CheckpointEnd follows"/>
         <field name="crc" id="2" type="crc32c"
                description="Over journal id, start position, index of the block, length, and content with padding"/>
     </sbe:message>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- What the journal holds: what became true. The template id is the record's type. A field is only ever added at the end
-     of a block, with sinceVersion; an id is never used again. A new effect or field is written only when EffectsFormat
-     allows its version. -->
+<!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
+     added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
+     EffectsFormat allows its version. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="8" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
@@ -55,7 +55,7 @@
     <sbe:message name="SubscriptionDeleted" id="3">
         <field name="queue" id="1" type="uint32" />
     </sbe:message>
-    <!-- A message is in the queues of its targets. A spilled one is not persistent: a restart skips it. -->
+    <!-- A message was added to its target queues. A spilled message is not persistent: recovery skips it. -->
     <sbe:message name="MessageAdded" id="4">
         <field name="number" id="1" type="int64" />
         <field name="producerId" id="2" type="int64" />
@@ -74,22 +74,23 @@
             <field name="number" id="1" type="int64" />
         </group>
     </sbe:message>
-    <!-- The group of records that this one ends is a transaction. -->
+    <!-- Ends a group of records that is a transaction. -->
     <sbe:message name="TransactionCommitted" id="6">
         <field name="producerId" id="1" type="int64" />
         <field name="sequence" id="2" type="int64" />
     </sbe:message>
-    <!-- A send or commit was refused, and stays refused however often it is repeated. -->
+    <!-- A send or commit was rejected; every retry is rejected too. -->
     <sbe:message name="SequenceRejected" id="7">
         <field name="producerId" id="1" type="int64" />
         <field name="sequence" id="2" type="int64" />
         <field name="code" id="3" type="uint16" />
     </sbe:message>
-    <!-- A producer will not resume: its last sequence need not be known any longer. -->
+    <!-- A producer will not resume, so its last sequence is no longer needed. -->
     <sbe:message name="ProducerForgotten" id="8">
         <field name="producerId" id="1" type="int64" />
     </sbe:message>
-    <!-- A connection consumes from a queue: after a crash it may hold messages, so nobody else gets them at once. -->
+    <!-- A connection consumes from a queue. After a crash it may hold unacknowledged messages, so they are not
+         redelivered to others immediately. -->
     <sbe:message name="ConsumersAttached" id="9">
         <field name="connectionIdHigh" id="1" type="int64" />
         <field name="connectionIdLow" id="2" type="int64" />
@@ -100,8 +101,8 @@
         <field name="connectionIdLow" id="2" type="int64" />
         <field name="queue" id="3" type="uint32" />
     </sbe:message>
-    <!-- Reclaim has copied a message to the end of the log: this is where it is from now on. The targets are the queues that
-         still have it. -->
+    <!-- Compaction copied a message to the end of the log, which is its new position. The targets are the queues that
+         still contain it. -->
     <sbe:message name="MessageRelocated" id="11">
         <field name="number" id="1" type="int64" />
         <field name="spilled" id="2" type="uint8" />
@@ -113,24 +114,25 @@
         </group>
         <data name="message" id="4" type="data" />
     </sbe:message>
-    <!-- Reclaim is about to drop the records that would tell: numbers up to these are not to be given again. -->
+    <!-- The highest numbers assigned, which must not be reused. Written before compaction drops the records that show
+         them. -->
     <sbe:message name="NumbersGiven" id="12">
         <field name="lastMessage" id="1" type="int64" />
         <field name="lastDestination" id="2" type="uint32" />
     </sbe:message>
-    <!-- Likewise: this is the last sequence of a producer. -->
+    <!-- The last sequence of a producer. Written before compaction drops the record that shows it. -->
     <sbe:message name="ProducerAdvanced" id="13">
         <field name="producerId" id="1" type="int64" />
         <field name="sequence" id="2" type="int64" />
     </sbe:message>
-    <!-- In a checkpoint only: a run of messages of one priority in a queue, packed as the manual's page on it says. -->
+    <!-- Checkpoint only: a chunk of a queue's messages of one priority, packed as the manual describes. -->
     <sbe:message name="MessagesIndexed" id="14">
         <field name="queue" id="1" type="uint32" />
         <field name="priority" id="2" type="uint8" />
         <field name="count" id="3" type="uint16" />
         <data name="entries" id="4" type="data" />
     </sbe:message>
-    <!-- Messages that were delivered from a queue are in it again, some of them for later. -->
+    <!-- Delivered messages were requeued, possibly with a delay. -->
     <sbe:message name="MessagesReturned" id="15">
         <field name="queue" id="1" type="uint32" />
         <group name="messages" id="2" dimensionType="groupSizeEncoding">
@@ -139,9 +141,9 @@
             <field name="dueMs" id="3" type="int64" />
         </group>
     </sbe:message>
-    <!-- A large transaction in progress has sent a message, which nobody sees yet. Transactions have numbers from the same
-         range as messages; a message has one from that range when the transaction is committed, and until then its place among
-         those of the transaction. Said again when the message is copied to the end of the log. -->
+    <!-- An open large transaction sent a message, which is not visible yet. Transactions are numbered from the same
+         range as messages. A message gets its number at commit; until then, "place" is its ordinal within the
+         transaction. Repeated when compaction copies the message. -->
     <sbe:message name="PendingAdded" id="16">
         <field name="transaction" id="1" type="int64" />
         <field name="place" id="2" type="int64" />
@@ -150,8 +152,8 @@
         <field name="checksum" id="6" type="checksum" sinceVersion="7" />
         <data name="message" id="5" type="data" />
     </sbe:message>
-    <!-- In a checkpoint only: a run of messages of one priority that a large transaction has sent to a destination, packed as
-         those of a queue. -->
+    <!-- Checkpoint only: a chunk of messages of one priority that a large transaction sent to a destination, packed
+         like a queue's. -->
     <sbe:message name="PendingIndexed" id="17">
         <field name="transaction" id="1" type="int64" />
         <field name="destination" id="2" type="uint32" />
@@ -159,8 +161,8 @@
         <field name="count" id="4" type="uint16" />
         <data name="entries" id="5" type="data" />
     </sbe:message>
-    <!-- A large transaction takes effect: its messages are in the queues of their destinations, and their numbers are their
-         places in the transaction plus the shift. One of which this is never said has no effect. -->
+    <!-- A large transaction was committed: its messages are in their destinations' queues, and each one's number is its
+         ordinal plus the shift. A transaction without this record has no effect. -->
     <sbe:message name="PendingCommitted" id="18">
         <field name="transaction" id="1" type="int64" />
         <field name="shift" id="2" type="int64" />
@@ -169,13 +171,13 @@
             <field name="queue" id="2" type="uint32" />
         </group>
     </sbe:message>
-    <!-- A queue or topic is no more, nor is anything in it. Its number is not given again. -->
+    <!-- A queue or topic was deleted with its messages. Its number is not reused. -->
     <sbe:message name="DestinationDeleted" id="20">
         <field name="destination" id="1" type="uint32" />
     </sbe:message>
 
-    <!-- Branches of distributed transactions. What a branch has sent and consumed comes before the effect that says that it
-         is prepared, in the same group; a branch has a number from the same range as messages. -->
+    <!-- XA branches. The records of what a branch sent and consumed precede its BranchPrepared, in the same group.
+         Branches are numbered from the same range as messages. -->
     <sbe:message name="BranchSent" id="30">
         <field name="branch" id="1" type="int64" />
         <field name="checksum" id="3" type="checksum" sinceVersion="7" />
@@ -189,7 +191,7 @@
             <field name="number" id="1" type="int64" />
         </group>
     </sbe:message>
-    <!-- A branch is prepared: what it has done takes effect or not, as its transaction manager decides. -->
+    <!-- A branch is prepared: its transaction manager decides whether it commits. -->
     <sbe:message name="BranchPrepared" id="32">
         <field name="branch" id="1" type="int64" />
         <field name="startedMs" id="2" type="int64" />
@@ -204,7 +206,7 @@
         <data name="qualifier" id="9" type="shortText" />
         <data name="clientId" id="10" type="shortText" />
     </sbe:message>
-    <!-- A branch has ended; if it took effect, the messages added and removed in the same group are its work. -->
+    <!-- A branch was completed. If it committed, the messages added and removed in the same group are its work. -->
     <sbe:message name="BranchCompleted" id="33">
         <field name="outcome" id="1" type="BranchOutcome" />
         <field name="completedMs" id="2" type="int64" />
@@ -212,18 +214,18 @@
         <data name="globalId" id="4" type="shortText" />
         <data name="qualifier" id="5" type="shortText" />
     </sbe:message>
-    <!-- Nobody will ask for the outcome of a branch any more. -->
+    <!-- The outcome of a branch is no longer needed. -->
     <sbe:message name="BranchForgotten" id="34">
         <field name="formatId" id="1" type="int32" />
         <data name="globalId" id="2" type="shortText" />
         <data name="qualifier" id="3" type="shortText" />
     </sbe:message>
-    <!-- A large transaction is part of a branch that is prepared; in the group that says so. -->
+    <!-- A large transaction belongs to a prepared branch; in the group of its BranchPrepared. -->
     <sbe:message name="BranchPending" id="35">
         <field name="branch" id="1" type="int64" />
         <field name="transaction" id="2" type="int64" />
     </sbe:message>
-    <!-- A destination has these properties, which count more than the policy for its name, and no others. -->
+    <!-- The complete set of a destination's properties, which override the policy for its name. -->
     <sbe:message name="PropertiesSet" id="45">
         <field name="destination" id="1" type="uint32" />
         <group name="properties" id="2" dimensionType="groupSizeEncoding">
@@ -231,8 +233,8 @@
             <data name="value" id="2" type="shortText" />
         </group>
     </sbe:message>
-    <!-- A schedule exists: a message goes to a destination whenever a cron line says so. It is also a producer with its number,
-         whose sequences are the due times, in milliseconds since 1970, that have had their messages. -->
+    <!-- A schedule exists, which sends a message to a destination according to a cron expression. It is also a producer
+         with the same number, whose sequences are the due times, in epoch milliseconds, of the messages sent. -->
     <sbe:message name="ScheduleCreated" id="46">
         <field name="schedule" id="1" type="int64" />
         <field name="kind" id="2" type="Kind" />
@@ -249,7 +251,7 @@
     <sbe:message name="ScheduleDeleted" id="47">
         <field name="schedule" id="1" type="int64" />
     </sbe:message>
-    <!-- The nodes of a cluster have agreed on all that comes before this and behind the one before it. -->
+    <!-- The cluster has committed all records between the previous BatchAgreed and this one. -->
     <sbe:message name="BatchAgreed" id="50">
         <field name="term" id="1" type="int64" />
         <field name="sequence" id="2" type="int64" />
@@ -263,7 +265,7 @@
         <field name="previousHash" id="2" type="int64" />
         <field name="checksum" id="3" type="int32" />
     </sbe:message>
-    <!-- Effects of this version may follow. A release that does not know this effect refuses the journal. -->
+    <!-- Effects of this version may follow. A release that does not know this effect rejects the journal. -->
     <sbe:message name="FormatActivated" id="51" sinceVersion="7">
         <field name="effectsVersion" id="1" type="uint16" />
     </sbe:message>

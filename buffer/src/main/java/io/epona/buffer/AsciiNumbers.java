@@ -4,8 +4,8 @@ import org.agrona.AsciiNumberFormatException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Decimal numbers as ASCII digits. What is not a number, does not fit its type, or is negative where a natural number is
- * asked for is refused with a {@link NumberFormatException}.
+ * Decimal numbers as ASCII digits. Malformed input, overflow, and a negative value where a natural number is required
+ * throw {@link NumberFormatException}.
  */
 interface AsciiNumbers extends MutableDirectBuffer {
     @Override
@@ -34,7 +34,7 @@ interface AsciiNumbers extends MutableDirectBuffer {
         return parseNaturalLongAscii(index, length);
     }
 
-    /** Parses downwards from zero, because the negative numbers reach one further than the positive ones. */
+    /** Accumulates a negative value, because the negative range is one larger than the positive range. */
     private long parseDigits(int index, int length, long minimum) {
         boundsCheck(index, length);
         if (length == 0) {

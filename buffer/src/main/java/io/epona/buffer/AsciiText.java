@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Strings of one byte a character, alone or after a length of four bytes. What is not ASCII is written as {@code '?'} and
- * read as U+FFFD. A null is written as the empty string.
+ * Strings of one byte per character, with or without a four-byte length prefix. Non-ASCII characters are written as
+ * {@code '?'} and read as U+FFFD. Null is written as the empty string.
  */
 interface AsciiText extends MutableDirectBuffer {
     @Override

@@ -3,7 +3,10 @@ package io.epona.buffer;
 import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 
-/** The accesses with a byte order, and char, float and double, in terms of the little-endian integer accesses. */
+/**
+ * Implements the accessors with a byte order, and those for char, float and double, on top of the little-endian integer
+ * accessors.
+ */
 interface DerivedPrimitives extends MutableDirectBuffer {
     @Override
     default long getLong(int index, ByteOrder byteOrder) {

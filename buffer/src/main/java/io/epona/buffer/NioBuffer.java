@@ -24,7 +24,7 @@ import org.agrona.MutableDirectBuffer;
  * <p>A {@linkplain #growable growable} buffer owns its memory: puts beyond its capacity enlarge it, gets do not, and it
  * cannot be wrapped around something else. A view of it sees the memory that it had when the view was made.
  *
- * <p>There are no addresses here: {@link #addressOffset()} and {@link #wrap(long, int)} are refused. Agrona's own buffers
+ * <p>There are no addresses here: {@link #addressOffset()} and {@link #wrap(long, int)} throw. Agrona's own buffers
  * ask for the address of a source, so copy to one with {@link #getBytes(int, MutableDirectBuffer, int, int)} of this one.
  */
 public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiText, Utf8Text {
@@ -59,7 +59,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     private int capacity;
     private final boolean isGrowable;
 
-    /** A view of nothing, with a capacity of 0, until it is wrapped around something. */
+    /** Creates an empty view with a capacity of 0, to be wrapped later. */
     public NioBuffer() {
         this(false);
     }
@@ -144,7 +144,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     }
 
     private void point(byte[] newArray, ByteBuffer newByteBuffer, int newBase, int newCapacity) {
-        // To write what is there already would be work for the garbage collector.
+        // Skipping a redundant store avoids the garbage collector's write barrier.
         if (array != newArray) {
             array = newArray;
         }
@@ -339,7 +339,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     @Override
     public void getBytes(int index, MutableDirectBuffer dstBuffer, int dstIndex, int length) {
         boundsCheck(index, length);
-        // Hands over the memory, not this buffer: Agrona's own buffers would ask it for an address.
+        // Pass the underlying memory, not this buffer: Agrona's own buffers would ask for its address.
         if (array != null) {
             dstBuffer.putBytes(dstIndex, array, base + index, length);
         } else {
@@ -433,7 +433,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
         return (int) crc.getValue();
     }
 
-    /** Orders by unsigned bytes, and a prefix before what it is a prefix of. */
+    /** Compares lexicographically by unsigned bytes. */
     @Override
     public int compareTo(DirectBuffer that) {
         int common = Math.min(capacity, that.capacity());
@@ -479,7 +479,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
         return hash;
     }
 
-    /** Says what is wrapped; never shows content. */
+    /** Describes the wrapped memory; never shows its content. */
     @Override
     public String toString() {
         String memory =

@@ -4,7 +4,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
-/** Strings in UTF-8, alone or after a length in bytes of four bytes. A null is written as the empty string. */
+/** UTF-8 strings, with or without a four-byte length prefix. Null is written as the empty string. */
 interface Utf8Text extends MutableDirectBuffer {
     @Override
     default String getStringUtf8(int index) {

@@ -16,10 +16,7 @@ import java.util.function.Consumer;
  * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
  */
 final class BackgroundSyncs {
-    /**
-     * Finished segments that may wait for their sync: with more, the next sync that a client waits for would take
-     * longer.
-     */
+    /** How many finished segments may await their fsync. More would delay the next fsync that a client waits for. */
     private static final int RETIRING_LIMIT = 2;
 
     private final Disk disk;
@@ -30,7 +27,7 @@ final class BackgroundSyncs {
 
     private volatile Settling settling = Settling.NONE;
 
-    /** The newest segment, to be synced for the sake of its header. */
+    /** The pending fsync of the newest segment's header. */
     private record Settling(DiskFile file, CompletableFuture<Void> done) {
         private static final Settling NONE = new Settling(null, CompletableFuture.completedFuture(null));
     }
@@ -77,7 +74,7 @@ final class BackgroundSyncs {
             current.done.complete(null);
             onSynced.run();
         } catch (IOException e) {
-            // A force is never tried again: whoever asks for a sync or another segment is told.
+            // A failed fsync is never retried: the next request for an fsync or a segment fails.
             current.done.completeExceptionally(e);
             onFailure.accept(e);
         }
@@ -86,7 +83,7 @@ final class BackgroundSyncs {
     void syncOldest(SyncListener onSynced) {
         Retired retired = retiring.peek();
         if (retired == null || retired.done.isDone()) {
-            // The sync has failed, and so has the journal: a force is never tried again.
+            // The fsync has failed, and so has the journal: it is never retried.
             return;
         }
         try {
@@ -96,12 +93,12 @@ final class BackgroundSyncs {
             retiring.remove();
             retired.done.complete(null);
         } catch (IOException e) {
-            // The segment stays the oldest one, so that none behind it counts as synced.
+            // The segment stays at the head of the queue, so that no later one counts as synced.
             retired.done.completeExceptionally(e);
         }
     }
 
-    /** Fails the syncs that will not be done any more, since the writer may wait for them. */
+    /** Fails all pending fsyncs, because the writer may be waiting for them. */
     void failAll() {
         IOException ended = new IOException("pipeline has ended");
         retiring.forEach(retired -> retired.done.completeExceptionally(ended));
@@ -135,7 +132,7 @@ final class BackgroundSyncs {
         } catch (ExecutionException e) {
             throw new IOException("cannot sync a segment: directory=" + disk, e.getCause());
         } catch (InterruptedException e) {
-            throw new IOException("interrupted while a segment was synced: directory=" + disk, e);
+            throw new IOException("interrupted while waiting for a segment's fsync: directory=" + disk, e);
         }
     }
 }

@@ -2,23 +2,21 @@ package io.epona.journal;
 
 import org.agrona.DirectBuffer;
 
-/** Points at one block of a checkpoint in memory. Made once by its user and pointed anew for each block. */
+/** A reusable flyweight over one checkpoint block in memory. */
 public final class CheckpointBlock {
     private DirectBuffer buffer;
     private int offset;
     private int length;
 
-    /** Where the block is, from {@link #offset()}; not to be written to. */
+    /** The buffer that holds the block at {@link #offset()}. Must not be modified. */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** Where in {@link #buffer()} the block starts. */
     public int offset() {
         return offset;
     }
 
-    /** Length of the block. */
     public int length() {
         return length;
     }

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** The checkpoint of a journal, to be verified as a whole and then read. Not thread-safe. */
+/** A journal's checkpoint file, which is verified in full before it is read. Not thread-safe. */
 final class CheckpointFile implements CheckpointReader, Closeable {
     private static final int WINDOW_LENGTH = 4 * 1024 * 1024;
 
@@ -32,7 +32,7 @@ final class CheckpointFile implements CheckpointReader, Closeable {
     }
 
     /**
-     * Opens the checkpoint, and reads and checks all of it.
+     * Opens the checkpoint and verifies all of it.
      *
      * @return null if there is none
      */
@@ -81,10 +81,10 @@ final class CheckpointFile implements CheckpointReader, Closeable {
         boolean isRight = end == length
                 && window.view().getLong(start + CheckpointFormat.BLOCK_COUNT_OFFSET) == blockCount
                 && window.view().getLong(start + CheckpointFormat.CONTENT_LENGTH_OFFSET) == contentLength;
-        return isRight ? null : "end does not count what is there: blocks=" + blockCount + " length=" + contentLength;
+        return isRight ? null : "trailer does not match the blocks: blocks=" + blockCount + " length=" + contentLength;
     }
 
-    /** What is wrong with it, or null. */
+    /** Why the checkpoint is invalid, or null. */
     String defect() {
         return defect;
     }

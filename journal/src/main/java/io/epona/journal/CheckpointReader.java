@@ -1,18 +1,18 @@
 package io.epona.journal;
 
-/** Gives the blocks of a checkpoint back, as they were written. All of it has been verified. Not thread-safe. */
+/** Reads the blocks of a fully verified checkpoint, as they were written. Not thread-safe. */
 public interface CheckpointReader {
     /**
-     * Goes on to the next block.
+     * Advances to the next block.
      *
      * @param block is pointed at it; valid until the next call
      * @return false if there is none
      */
     boolean next(CheckpointBlock block);
 
-    /** The records from this position on follow. */
+    /** The log position from which recovery replays records after the checkpoint. */
     long position();
 
-    /** Length of the whole checkpoint, as it lies in the file. */
+    /** The size of the checkpoint file. */
     long length();
 }

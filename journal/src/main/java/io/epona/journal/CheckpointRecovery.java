@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a log from its checkpoint, if there is one that fits. The checkpoint may tell of records up to its end position,
- * so the log must be shown to reach that far before anyone is given the checkpoint: a log that lost its end goes on with
- * other records.
+ * Recovers a log from its checkpoint, if there is a usable one. A checkpoint may reflect records up to its end
+ * position, so the log must be verified to reach that far before the checkpoint is used: a log that lost its tail
+ * continues with different records.
  */
 final class CheckpointRecovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(CheckpointRecovery.class);
@@ -22,7 +22,7 @@ final class CheckpointRecovery {
     private final RecoveryHandler handler;
     private boolean isUnusable;
     private long startPosition;
-    /** A checkpoint gets its name only once the log is synced this far. */
+    /** A checkpoint is renamed into place only once the log is synced this far. */
     private long syncedPosition;
 
     CheckpointRecovery(Disk disk, List<SegmentHeader> segments, RecoveryHandler handler) {
@@ -36,20 +36,24 @@ final class CheckpointRecovery {
         return segments.get(0);
     }
 
-    /** Whether the checkpoint is to be set aside: it is damaged, or it would fit a log that grows, and be wrong. */
+    /**
+     * Whether the checkpoint must be set aside: it is damaged, or it would wrongly appear to match once the log has
+     * grown.
+     */
     boolean isUnusable() {
         return isUnusable;
     }
 
-    /** Where the records start that are handed over. */
+    /** The position of the first replayed record. */
     long startPosition() {
         return startPosition;
     }
 
     /**
-     * Hands over the checkpoint and the records that follow, or all records if no checkpoint fits. Changes nothing.
+     * Replays the checkpoint and the records after it, or all records if there is no usable checkpoint. Changes
+     * nothing.
      *
-     * @return the scan that handed them over
+     * @return the scan that replayed the records
      */
     LogScan read() throws IOException, JournalCorruptException {
         LogScan scan = run();
@@ -81,7 +85,7 @@ final class CheckpointRecovery {
         return scan;
     }
 
-    /** @return null if all records are to be handed over instead */
+    /** @return null if the whole log must be replayed instead */
     private LogScan run() throws IOException, JournalCorruptException {
         try (CheckpointFile file = open()) {
             return file == null || !isForThisLog(file) ? null : runFrom(file);
@@ -92,7 +96,7 @@ final class CheckpointRecovery {
         try {
             return CheckpointFile.open(disk);
         } catch (IOException e) {
-            // Without it all that is lost is time.
+            // Recovery without the checkpoint only takes longer.
             LOGGER.warn("checkpoint cannot be read: directory={}", disk, e);
             isUnusable = true;
             return null;
@@ -112,7 +116,7 @@ final class CheckpointRecovery {
                 header.journalId() != oldest().journalId() || header.startPosition() < oldest().firstRecordPosition();
         if (isOutdated) {
             LOGGER.info(
-                    "checkpoint is not of this log any more: directory={} startPosition={} oldestPosition={}",
+                    "checkpoint is outdated: directory={} startPosition={} oldestPosition={}",
                     disk,
                     header.startPosition(),
                     oldest().basePosition());
@@ -120,7 +124,7 @@ final class CheckpointRecovery {
         }
         if (header.startPosition() > header.endPosition()
                 || header.endPosition() > segments.get(segments.size() - 1).nextBasePosition()) {
-            refuse("log does not reach as far: endPosition=" + header.endPosition());
+            refuse("log ends before the checkpoint: endPosition=" + header.endPosition());
             return false;
         }
         return true;
@@ -135,7 +139,7 @@ final class CheckpointRecovery {
         long start = file.header().startPosition();
         long end = file.header().endPosition();
         if (!new LogScan(disk, segments, view -> {}).reaches(indexOf(start), start, end)) {
-            refuse("log does not reach as far: endPosition=" + end);
+            refuse("log ends before the checkpoint: endPosition=" + end);
             return null;
         }
         if (!handler.onCheckpoint(file)) {

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one checkpoint. The owner gathers blocks in a chunk of memory; full ones go to the pipeline's thread, which seals
- * and writes them to a file beside, and forces each, so that no sync of the writer ever stands behind all of them. The file
- * takes the place of the former checkpoint only when the log is synced as far as what the blocks may tell of it.
+ * Writes one checkpoint. The owner collects blocks in chunks of memory. The pipeline thread checksums each full chunk,
+ * writes it to a temporary file and syncs it, so that the writer's fsync never queues behind the whole checkpoint. The
+ * file replaces the previous checkpoint only once the log is synced up to everything that the blocks may reflect.
  */
 final class CheckpointTask implements CheckpointWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(CheckpointTask.class);
-    /** Longer blocks get a chunk of their own. */
+    /** Larger blocks get their own chunk. */
     private static final int CHUNK_LENGTH = CheckpointFormat.blockLength(1024 * 1024);
 
     private static final int PENDING_LIMIT = 4;
@@ -34,7 +34,7 @@ final class CheckpointTask implements CheckpointWriter {
     private final long startPosition;
     private final long createdMs;
 
-    // Owner
+    // Owner thread
     private Chunk chunk;
     private long blockCount;
     private long contentLength;
@@ -45,13 +45,13 @@ final class CheckpointTask implements CheckpointWriter {
     private volatile boolean isDone;
     private volatile Throwable failure;
 
-    // Pipeline
+    // Pipeline thread
     private final CheckpointFormat.BlockChecksum checksum;
     private DiskFile file;
     private long offset = CheckpointFormat.HEADER_LENGTH;
     private long index;
 
-    /** @param freeChunks memory for one checkpoint after the other; thread-safe */
+    /** @param freeChunks a thread-safe pool that successive checkpoints share */
     CheckpointTask(
             Disk disk,
             SegmentPipeline pipeline,
@@ -84,7 +84,7 @@ final class CheckpointTask implements CheckpointWriter {
             throw new IllegalStateException("checkpoint has ended: startPosition=" + startPosition);
         }
         if (isDone) {
-            // It has failed: nobody needs the rest.
+            // The checkpoint has failed, so further blocks are discarded.
             return;
         }
         int start = start(blockLength);
@@ -108,7 +108,7 @@ final class CheckpointTask implements CheckpointWriter {
         int start = chunk.used;
         chunk.used += fileLength;
         length += fileLength;
-        // The last word first: it is padding in part, and the content comes over the rest.
+        // Zero the last word first: part of it is padding, and the content overwrites the rest.
         chunk.view.putLong(chunk.used - Long.BYTES, 0);
         chunk.view.putInt(start + CheckpointFormat.LENGTH_OFFSET, blockLength);
         return start;
@@ -238,7 +238,7 @@ final class CheckpointTask implements CheckpointWriter {
         }
     }
 
-    /** Pipeline: gives up what is not done, for a reason or because it was abandoned. */
+    /** Pipeline thread: aborts an unfinished checkpoint. The reason is null if it was abandoned. */
     void stop(Throwable reason) {
         if (isDone) {
             return;

@@ -3,14 +3,14 @@ package io.epona.journal;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes the blocks of a checkpoint and writes them in the background. A checkpoint that cannot be written is logged and
- * forgotten, and the one before stays: it never fails the journal. Used by the owner alone; no method blocks.
+ * Accepts the blocks of a checkpoint and writes them in the background. A checkpoint that cannot be written is logged
+ * and discarded, and the previous one stays; it never fails the journal. Owner thread only; no method blocks.
  */
 public interface CheckpointWriter {
-    /** Length of the longest block: one that repeats the longest record has room for a little more. */
+    /** The maximum block size, slightly more than the largest record. */
     int MAX_BLOCK_LENGTH = 33 * 1024 * 1024;
 
-    /** Whether so much waits to be written that the caller should go on later. */
+    /** Whether so much is waiting to be written that the caller should continue later. */
     boolean isSaturated();
 
     /**
@@ -23,20 +23,20 @@ public interface CheckpointWriter {
     void write(DirectBuffer buffer, int offset, int length);
 
     /**
-     * Ends the checkpoint. It replaces the one before at once and for good when it has been synced and all that was
-     * appended up to this call has been synced as well.
+     * Completes the checkpoint. It atomically replaces the previous one once it, and everything appended before this
+     * call, is synced.
      */
     void commit();
 
-    /** Gives the checkpoint up; the one before stays. Does nothing after {@link #commit}. */
+    /** Discards the checkpoint; the previous one stays. Does nothing after {@link #commit}. */
     void abandon();
 
-    /** Whether nothing is going on in the background any more: the checkpoint stands, was abandoned or has failed. */
+    /** Whether background work has ended: the checkpoint is in place, was abandoned or has failed. */
     boolean isDone();
 
     /** Why it could not be written, or null. */
     Throwable failure();
 
-    /** What has been added so far, as it lies in the file. */
+    /** The file size of what has been added so far. */
     long length();
 }

@@ -1,10 +1,10 @@
 package io.epona.journal;
 
-/** What a journal waits for before it calls a record durable. */
+/** What a journal waits for before it considers a record durable. */
 public enum DurabilityLevel {
     /** Synced to the disk: survives a power loss. */
     FSYNC,
 
-    /** Written to the operating system: survives the end of the process, not of the machine. */
+    /** Written to the operating system: survives a crash of the process, but not of the machine. */
     OS
 }

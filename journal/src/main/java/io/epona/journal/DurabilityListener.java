@@ -1,10 +1,10 @@
 package io.epona.journal;
 
-/** Hears how far a {@link Journal} is durable. Called on the journal's writer thread; must not block. */
+/** Receives the durable position of a {@link Journal}. Called on the journal's writer thread; must not block. */
 public interface DurabilityListener {
     /**
-     * All records before {@code position} are durable. Positions never shrink; one comes twice when a sync of it that was asked
-     * for later is done.
+     * All records before {@code position} are durable. Positions never decrease; one is repeated when an fsync that was
+     * requested for it later completes.
      */
     void onDurable(long position);
 

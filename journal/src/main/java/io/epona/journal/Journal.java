@@ -7,29 +7,29 @@ import org.agrona.MutableDirectBuffer;
 /**
  * An append-only log of opaque records, addressed by 64-bit positions.
  *
- * <p>One thread, the owner, calls every method except {@link #durablePosition()}, {@link #syncedPosition()} and
- * {@link #isFull()}, which any thread may call. No method but {@link #flushHere} and {@link #close()} waits for the disk
- * to sync. Records are appended in groups: a group is one record or several, and recovers whole or not at all. An appended
- * record is in memory only; it is durable once {@link #durablePosition()} is greater than its position. The durable
- * position always lies between two groups.
+ * <p>One thread, the owner, calls every method except {@link #durablePosition()}, {@link #syncedPosition()} and {@link
+ * #isFull()}, which any thread may call. Only {@link #flushHere} and {@link #close()} wait for an fsync. Records are
+ * appended in atomic groups of one or more: recovery returns all of a group or none of it. An appended record is in
+ * memory only; it is durable once {@link #durablePosition()} is greater than its position. The durable position is
+ * always a group boundary.
  *
- * <p>The owner says which records it still needs ({@link #retain}, {@link #release}), copies those that stand in the way
- * from the oldest segment to the head, and drops the segment ({@link #dropBefore}). What remains must be enough to recover
- * from. A checkpoint ({@link #beginCheckpoint}) spares recovery the records before it.
+ * <p>The owner drives compaction. It counts references to live records ({@link #retain}, {@link #release}), copies
+ * those in the oldest segment to the end of the log, and drops the segment ({@link #dropBefore}). What remains must
+ * suffice for recovery. A checkpoint ({@link #beginCheckpoint}) lets recovery skip the records before it.
  *
- * <p>A failed write or sync is final: {@link DurabilityListener#onFailed} is told once, every later append throws
- * {@link JournalFailedException}, and the durable position never moves again.
+ * <p>A failed write or fsync is fatal: {@link DurabilityListener#onFailed} is called once, every later append throws
+ * {@link JournalFailedException}, and the durable position never advances again.
  */
 public interface Journal extends JournalSegment.References, AutoCloseable {
     /**
      * Starts a record at the tail. The caller writes exactly {@code length} bytes at {@link #claimOffset()} of the
      * returned buffer and then calls {@link #commit} before anything else. Never blocks.
      *
-     * @param type what the record is, known to the caller alone, 1 to 32767
-     * @param version of the schema that encodes the body, 0 to 65535
-     * @param length of the body, 0 to {@link #maxRecordLength()}, however short segments are
+     * @param type the record type, which only the caller interprets, 1 to 32767
+     * @param version the schema version of the body, 0 to 65535
+     * @param length the size of the body, 0 to {@link #maxRecordLength()} regardless of the segment size
      * @return the buffer to write the body into, valid until {@link #commit}
-     * @throws IllegalArgumentException if an argument is out of its range
+     * @throws IllegalArgumentException if an argument is out of range
      * @throws JournalFailedException if the journal has failed
      */
     MutableDirectBuffer claim(int type, int version, int length);
@@ -38,7 +38,7 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
     int claimOffset();
 
     /**
-     * Ends the record that was claimed.
+     * Completes the claimed record.
      *
      * @param endsGroup false if further records belong to the same group
      * @return the position of the record
@@ -46,16 +46,16 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
     long commit(boolean endsGroup);
 
     /**
-     * Hands the complete groups appended so far to the writer, which makes them durable as soon as the disk is free: once
-     * they have reached at least this level. Called once at the end of a duty cycle. Never blocks.
+     * Passes the complete groups appended so far to the writer, which makes them durable at this level or higher as
+     * soon as the disk is free. Called once at the end of a duty cycle. Never blocks.
      */
     void flush(DurabilityLevel level);
 
     /**
-     * As {@link #flush}, but writes and syncs on the caller's thread if the disk is idle and has been quick, which spares
-     * two thread hand-overs: for an owner that has nothing better to do than to wait. Blocks for one sync at most.
+     * Like {@link #flush}, but writes and syncs on the calling thread if the disk is idle and has been fast, which
+     * saves two thread switches. Meant for an owner that would otherwise only wait. Blocks for at most one fsync.
      *
-     * @return whether all complete groups are durable now; if so, the listener is not told
+     * @return whether all complete groups are now durable; if so, the listener is not notified
      */
     boolean flushHere(DurabilityLevel level);
 
@@ -65,62 +65,62 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
     /** All groups before this position have been synced, whatever they were flushed with. Any thread. */
     long syncedPosition();
 
-    /** Has what is written by now synced soon, whatever it was flushed with. What is written meanwhile waits for that. */
+    /** Requests an fsync of everything written so far, at whatever level it was flushed. Later writes wait for it. */
     default void requestSync() {
         // A journal without files has nothing to sync.
     }
 
     /**
-     * Whether the owner may hand out what the journal tells of. One of several that share a log may find, after it has stood
-     * still, that another does; until that is known this is false. Called in every duty cycle; after false the listener is told
-     * of something durable once it may.
+     * Whether the owner may deliver messages based on this journal. After a pause, a cluster's leader may have been
+     * replaced; this is false until its leadership is confirmed. Called in every duty cycle. After it returns false,
+     * the durability listener is notified once delivery may resume.
      */
     default boolean mayHandOut() {
         return true;
     }
 
-    /** Whether so much waits for the disk that the caller should stop taking in new work until the next sync. */
+    /** Whether so much is waiting for the disk that the caller should apply backpressure until the next fsync. */
     boolean isSaturated();
 
     /**
-     * Reads a record that was committed, from memory if it was appended recently, else through the page cache.
+     * Reads a committed record, from memory if it was appended recently, otherwise through the page cache.
      *
-     * @param position as {@link #commit} or recovery gave it
-     * @param view is pointed at the record's body; valid until the next read or {@linkplain #flush flush}, so that it can be
-     *     copied to the end of the log
+     * @param position as returned by {@link #commit} or recovery
+     * @param view is pointed at the record's body; valid until the next read or {@linkplain #flush flush}, so that it
+     *     can be copied to the end of the log
      * @throws IllegalArgumentException if the position is outside the log
      * @throws JournalFailedException if the record cannot be read or its checksum does not match
      */
     void read(long position, RecordView view);
 
     /**
-     * Copies bytes of a segment file as they are, to salvage a {@linkplain JournalFailedException#isDamage damaged} record.
+     * Copies raw bytes of a segment file, to salvage a {@linkplain JournalFailedException#isDamage damaged} record.
      *
-     * @param length cut off at the end of the segment; zeros stand for what the file lacks
+     * @param length truncated at the end of the segment; bytes missing from the file read as zeros
      */
     default byte[] readUnchecked(long position, int length) {
         throw new IllegalArgumentException("journal has no files: position=" + position);
     }
 
-    /** Whether other nodes keep copies of the records in files of their own. */
+    /** Whether other nodes keep replicas of the records. */
     default boolean isReplicated() {
         return false;
     }
 
-    /** From the start of the oldest segment to the append position. */
+    /** The bytes from the start of the oldest segment to the append position. */
     long logLength();
 
-    /** Length of the segments made from now on; a record that is longer gets one that holds it. */
+    /** The size of new segments. A larger record gets a segment that fits it. */
     int segmentLength();
 
     /** Where the oldest segment ends and the next starts; {@link #oldestPosition()} if it is the newest as well. */
     long oldestEndPosition();
 
     /**
-     * The records of a segment, for another thread to read; of the newest, those that are synced.
+     * The records of a segment, for another thread to read. For the newest segment, only the synced ones.
      *
-     * @param position that lies in it
-     * @throws IllegalArgumentException if it lies in none
+     * @param position any position in the segment
+     * @throws IllegalArgumentException if no segment contains the position
      */
     default SegmentRecords records(long position) {
         throw new IllegalArgumentException("journal has no files: position=" + position);
@@ -130,62 +130,65 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
     boolean isOldestRetained();
 
     /**
-     * Drops the segments that end at or before a position, oldest first, in the background, once all that has been
-     * appended up to this call is synced, whatever level it was flushed with. They can no longer be read from this call
-     * on, and nothing in them may be retained. Never blocks. If the disk refuses, they are kept until it does not.
+     * Drops the segments that end at or before a position. They are removed in the background, oldest first, once
+     * everything appended before this call is synced, at whatever level it was flushed. They are unreadable from this
+     * call on, and must have no references. Never blocks. A failed deletion is retried.
      *
      * @throws IllegalStateException if a record in one of them is retained
      */
     void dropBefore(long position);
 
     /**
-     * Walks the records from a position on, which is that of a record or where a segment starts or ends; reads in long
-     * stretches, past the cache of {@link #read}.
+     * Opens a sequential cursor that reads in large blocks and bypasses the cache of {@link #read}.
      *
+     * @param position that of a record or of a segment boundary
      * @param limit no record at or beyond it is returned; at most {@link #appendPosition()}
      */
     JournalCursor cursor(long position, long limit);
 
     /**
-     * Whether the disk has no room for another segment, so that the owner should take in no new messages. Appends still
-     * work as long as a reserve lasts. Any thread.
+     * Whether the disk has no space for another segment, so that the owner should accept no new messages. Appends still
+     * succeed while the reserve lasts. Any thread.
      */
     boolean isFull();
 
     /**
-     * Whether there is room for records that have so many bytes in all, besides what still has to be written. What fits
-     * into one segment always has room, if need be in one that was made in advance; for more the disk is asked.
+     * Whether there is space for records of this total size, in addition to pending writes. Always true for what fits
+     * into one segment, since a preallocated one can be used; for more, queries the file system.
      */
     boolean hasRoomFor(long length);
 
-    /** How long syncs have taken since the journal was opened; nothing if it has no disk. */
+    /** The fsync latencies since the journal was opened; empty without a disk. */
     default Durations syncTimes() {
         return new Durations();
     }
 
-    /** When the last batch had been written, by {@link System#nanoTime}; 0 if that does not say when it is durable. Any thread. */
+    /**
+     * When the last batch was written, by {@link System#nanoTime}; 0 if local writes do not determine durability. Any
+     * thread.
+     */
     default long writtenNs() {
         return 0;
     }
 
-    /** When that batch, or the one before, was durable. Any thread. */
+    /** When that batch, or the one before it, became durable. Any thread. */
     default long durableNs() {
         return 0;
     }
 
-    /** Bytes that the disk has left, as far as is known, {@link Long#MAX_VALUE} without one. Asks the disk. */
+    /** The free disk space in bytes, {@link Long#MAX_VALUE} without a disk. Queries the file system. */
     default long usableSpace() {
         return Long.MAX_VALUE;
     }
 
-    /** Where the journal is, how much space it has and how much it wants, for error messages. May ask the disk. */
+    /** The directory, free space and required space, for error messages. May query the file system. */
     String describeSpace();
 
     /**
-     * Starts a checkpoint of the state as it is at the append position, which must lie between two groups. The state may
-     * change while it is written: recovery hands over all records from here on again.
+     * Starts a checkpoint at the append position, which must be a group boundary. The state may change while the
+     * checkpoint is written, because recovery replays all records from this position.
      *
-     * @throws IllegalStateException if a group is open, or the last checkpoint is not done
+     * @throws IllegalStateException if a group is open, or the previous checkpoint is not done
      */
     CheckpointWriter beginCheckpoint();
 
@@ -193,10 +196,10 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
     int maxRecordLength();
 
     /**
-     * Makes all complete groups durable, marks the journal as closed in good order, and releases its files. A group that
-     * was not completed is dropped.
+     * Makes all complete groups durable, marks the journal as cleanly closed, and releases its files. An incomplete
+     * group is dropped.
      *
-     * @throws JournalFailedException if the journal has failed, now or before; its files are released nevertheless
+     * @throws JournalFailedException if the journal has failed, now or earlier; its files are still released
      */
     @Override
     void close();

@@ -1,23 +1,23 @@
 package io.epona.journal;
 
 /**
- * The checkpoint beside a log.
+ * Describes the checkpoint file of a log.
  *
- * @param length of the file
- * @param startPosition recovery would read the records from here on; -1 if the header is damaged
- * @param endPosition the log has to reach this far for the checkpoint to count; -1 if the header is damaged
- * @param createdMs when it was begun, in milliseconds since 1970; 0 if the header is damaged
- * @param isOutdated whether the log does not begin early enough any more; the next checkpoint will take its place
- * @param defect what is damaged; empty if nothing is
+ * @param length the size of the file
+ * @param startPosition the position from which recovery would replay; -1 if the header is damaged
+ * @param endPosition the position that the log must reach for the checkpoint to be valid; -1 if the header is damaged
+ * @param createdMs when it was started, in epoch milliseconds; 0 if the header is damaged
+ * @param isOutdated whether the log has been truncated past its start; the next checkpoint replaces it
+ * @param defect a description of the damage, empty if there is none
  */
 public record JournalCheckpoint(
         long length, long startPosition, long endPosition, long createdMs, boolean isOutdated, String defect) {
-    /** Whether something in it is not as it was written, so that recovery would do without it. */
+    /** Whether it is damaged, so that recovery would ignore it. */
     public boolean isDamaged() {
         return !defect.isEmpty();
     }
 
-    /** Whether recovery would start from it, if the log reaches as far. */
+    /** Whether recovery would start from it, provided that the log reaches its end position. */
     public boolean isUsable() {
         return !isOutdated && !isDamaged();
     }

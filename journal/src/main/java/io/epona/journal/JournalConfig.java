@@ -6,19 +6,19 @@ import java.time.InstantSource;
 import java.util.Objects;
 
 /**
- * What a {@link SegmentJournal} is told when it is opened. Immutable; a value out of its range is refused with its key,
- * the value and the range. Lengths are in bytes.
+ * The configuration of a {@link SegmentJournal}. Immutable; an out-of-range value is rejected with its key, value and
+ * range. Lengths are in bytes.
  *
- * @param directory where the segments are; created if it is missing
- * @param level what most records are flushed with: what the journal prepares its files for and warns about
- * @param segmentLength of the segments made from now on, a multiple of 4096; older ones keep theirs, and a record that is
- *     longer gets one that holds it
- * @param writeBufferLength of the buffers that records are appended to; a longer record gets one of its own
- * @param hotTailLength how much of what was appended last stays in memory to be read without a system call
- * @param readCacheLength how much of what was read from files stays in memory
- * @param saturationLength how much may wait for the disk before {@link Journal#isSaturated()} says so
- * @param spareSegments how many dropped segments are kept to be written over, which is quicker than to write new files
- * @param clock gives records their timestamps
+ * @param directory the directory of the segments; created if it is missing
+ * @param level the level of most flushes, which determines file preallocation and startup warnings
+ * @param segmentLength the size of new segments, a multiple of 4096; existing ones keep theirs, and a larger record
+ *     gets a segment that fits it
+ * @param writeBufferLength the size of the append buffers; a larger record gets its own
+ * @param hotTailLength how much of the log's tail stays in memory, to be read without a system call
+ * @param readCacheLength the size of the cache for reads from files
+ * @param saturationLength how much may wait for the disk before {@link Journal#isSaturated()} is true
+ * @param spareSegments how many dropped segments are kept for reuse, which is faster than writing new files
+ * @param clock the source of record timestamps
  */
 public record JournalConfig(
         Path directory,
@@ -33,10 +33,10 @@ public record JournalConfig(
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
     private static final int GIB = 1024 * MIB;
-    /** The length of every segment is a multiple. */
+    /** Segment sizes are multiples of this. */
     static final int SEGMENT_UNIT = 4096;
 
-    /** Validates the whole. */
+    /** Validates all values. */
     public JournalConfig {
         Objects.requireNonNull(directory, "directory");
         Objects.requireNonNull(level, "level");
@@ -49,7 +49,7 @@ public record JournalConfig(
         checkRange("spareSegments", spareSegments, 0, 64);
         if (segmentLength % SEGMENT_UNIT != 0) {
             throw new IllegalArgumentException(
-                    "value is no multiple: key=segmentLength value=" + segmentLength + " multipleOf=" + SEGMENT_UNIT);
+                    "value is not a multiple of the unit: key=segmentLength value=" + segmentLength + " multipleOf=" + SEGMENT_UNIT);
         }
     }
 

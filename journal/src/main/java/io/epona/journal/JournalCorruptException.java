@@ -1,8 +1,8 @@
 package io.epona.journal;
 
 /**
- * Something that had become durable is damaged or missing: no crash can cause this, so it takes a decision by the
- * operator. Nothing was changed.
+ * Thrown when durable data is damaged or missing. A crash cannot cause this, so the operator must decide how to
+ * proceed. No file was changed.
  */
 public final class JournalCorruptException extends JournalOpenException {
     private static final long serialVersionUID = 1;
@@ -24,12 +24,12 @@ public final class JournalCorruptException extends JournalOpenException {
         return file;
     }
 
-    /** Where in the file the damage was seen. */
+    /** The file offset at which the damage was found. */
     public long offset() {
         return offset;
     }
 
-    /** The same place as a position in the log. */
+    /** The log position at which the damage was found. */
     public long position() {
         return position;
     }

@@ -1,12 +1,12 @@
 package io.epona.journal;
 
 /**
- * A place where a journal that says it was durable holds no valid record.
+ * A range of the log that was durable but holds no valid record.
  *
- * @param reason constant text, key=value pairs may follow
- * @param file name within the journal's directory
- * @param offset of the place within the file
- * @param position of the same place
- * @param endPosition where valid records go on
+ * @param reason constant text, optionally followed by key=value pairs
+ * @param file the file name within the journal's directory
+ * @param offset the start of the range in the file
+ * @param position the start of the range in the log
+ * @param endPosition the position at which valid records resume
  */
 public record JournalDamage(String reason, String file, long offset, long position, long endPosition) {}

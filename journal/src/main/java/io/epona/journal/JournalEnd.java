@@ -1,14 +1,14 @@
 package io.epona.journal;
 
 /**
- * Where a log ends, and what lies behind. What was torn is no damage: a crash left it, or a journal that is open was
- * writing it just then.
+ * The end of a log and what follows it. A torn tail is not damage: it was left by a crash, or an open journal was still
+ * writing it.
  *
- * @param file name of the last segment that has a part in the log
- * @param position where recovery would go on
- * @param isClosed whether the journal was closed in good order and nothing has been written since
- * @param tornLength bytes behind the end, in the same segment, that were written there; in a file that has been another
- *     segment before, as far as what is left of them shows it
- * @param unusedSegments segments behind it that recovery would set aside
+ * @param file the name of the last segment that is part of the log
+ * @param position where recovery would resume appending
+ * @param isClosed whether the journal was closed cleanly and nothing has been written since
+ * @param tornLength the bytes written after the end in the same segment; in a recycled file, as far as they can be
+ *     recognized
+ * @param unusedSegments the later segments that recovery would set aside
  */
 public record JournalEnd(String file, long position, boolean isClosed, long tornLength, int unusedSegments) {}

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a journal without owning it: takes no lock and writes nothing, so it may be used on a journal that is open, or on
- * a copy of its files. It sees the segments that were there when it was opened; if old ones are dropped meanwhile, it goes
- * on with the oldest that is left. Where recovery would refuse a damaged log this reports the place and reads on behind it.
+ * Reads a journal without locking or modifying it, so it works on an open journal or a copy of its files. It sees the
+ * segments that existed when it was opened; if old ones are dropped meanwhile, it continues with the oldest remaining
+ * one. Where recovery would reject a damaged log, this reports the damage and continues after it.
  *
  * <p>Not thread-safe. Its methods block while files are read.
  */
@@ -26,7 +26,7 @@ public final class JournalInspection {
     private final RecordView view = new RecordView();
     private List<SegmentHeader> segments;
     private String headlessFile;
-    /** Behind the last record that the visitor was given. */
+    /** The end of the last record passed to the visitor. */
     private long nextPosition;
 
     private JournalInspection(Disk disk) {
@@ -58,7 +58,7 @@ public final class JournalInspection {
                 headlessFile = listing.headlessFile();
                 break;
             } catch (IOException | JournalOpenException e) {
-                // An owner may have dropped a segment between the look at the directory and the one into the file.
+                // The owner may have dropped a segment between listing the directory and opening the file.
                 if (attempt == LIST_ATTEMPTS || before.equals(names())) {
                     throw e;
                 }
@@ -73,7 +73,7 @@ public final class JournalInspection {
         return disk.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
     }
 
-    /** The checkpoint, which is read and checked as a whole, or none. */
+    /** Verifies and describes the checkpoint, if there is one. */
     public Optional<JournalCheckpoint> checkpoint() throws IOException {
         try (CheckpointFile file = CheckpointFile.open(disk)) {
             return file == null ? Optional.empty() : Optional.of(describe(file));
@@ -122,9 +122,9 @@ public final class JournalInspection {
     }
 
     /**
-     * Reads all records, checking each.
+     * Reads and verifies all records.
      *
-     * @return where the log ends
+     * @return the end of the log
      */
     public JournalEnd read(JournalVisitor visitor) throws IOException {
         nextPosition = segments.get(0).firstRecordPosition();
@@ -149,10 +149,10 @@ public final class JournalInspection {
     }
 
     /**
-     * Reads the journal as {@link SegmentJournal#open} does, but changes nothing.
+     * Replays the journal as {@link SegmentJournal#open} does, but changes nothing.
      *
-     * @return where the log ends
-     * @throws JournalCorruptException if opening it would
+     * @return the end position of the log
+     * @throws JournalCorruptException if opening the journal would throw it
      */
     public long recover(RecoveryHandler handler) throws IOException, JournalCorruptException {
         return new CheckpointRecovery(disk, segments, handler).read().endPosition();
@@ -162,7 +162,7 @@ public final class JournalInspection {
         return new LogScan(disk, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
     }
 
-    /** @return where to go on reading, after segments were dropped under this */
+    /** @return the position at which to resume after segments were dropped during the read */
     private long listAgain(IOException cause) throws IOException {
         long oldest = segments.get(0).basePosition();
         try {
@@ -199,7 +199,7 @@ public final class JournalInspection {
                 unusedSegments);
     }
 
-    /** @return where to go on reading */
+    /** @return the position at which to resume reading */
     private long passDamage(JournalCorruptException e, LogScan scan, JournalVisitor visitor) throws IOException {
         int index = indexOf(e.position());
         SegmentHeader segment = segments.get(index);
@@ -210,7 +210,7 @@ public final class JournalInspection {
             scanner.open(file, segment.basePosition());
             boolean isValid = scanner.find(e.position(), limit) != 0;
             if (isValid && scanner.type() >= RecordFormat.TYPE_BATCH) {
-                // An open journal was writing it when the scan came by, and has gone on since.
+                // An open journal was still writing this record during the scan, and has completed it since.
                 return groupPosition;
             }
             String reason = isValid ? "record has an unknown type" : scanner.reason();
@@ -227,9 +227,9 @@ public final class JournalInspection {
         }
     }
 
-    /** @return the next valid record of the segment; where the next segment begins if there is none */
+    /** @return the position of the segment's next valid record, or the limit if there is none */
     private static long findNext(RecordScanner scanner, long damaged, long limit) throws IOException {
-        // A record of which only the body is damaged still says where the next one is.
+        // If only the body is damaged, the record's length still leads to the next record.
         long neighbour = damaged + scanner.suspectLength();
         if (neighbour > damaged && (neighbour == limit || scanner.find(neighbour, limit) != 0)) {
             return neighbour;
@@ -242,7 +242,7 @@ public final class JournalInspection {
         return limit;
     }
 
-    /** The valid records before the damage whose group has lost the rest. */
+    /** Reports the valid records before the damage whose group is now incomplete. */
     private void reportGroup(long from, long to, LogScan scan, JournalVisitor visitor) throws IOException {
         long position = from;
         for (int index = indexOf(from); index <= indexOf(to); index++) {

@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-/** A journal's directory is held by another process, or by another journal of this process. */
+/** Thrown when another process, or another journal in this process, has locked the directory. */
 public final class JournalLockedException extends JournalOpenException {
     private static final long serialVersionUID = 1;
 

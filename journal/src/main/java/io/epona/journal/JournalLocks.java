@@ -16,7 +16,7 @@ final class JournalLocks {
 
     static DirectoryLock acquire(Path directory) throws JournalOpenException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new JournalOpenException("journal is no directory: directory=" + directory);
+            throw new JournalOpenException("journal path is not a directory: directory=" + directory);
         }
         try {
             if (!holdsSegments(directory)) {
@@ -30,7 +30,7 @@ final class JournalLocks {
         }
     }
 
-    /** Whether a journal was started there, whose directory was made durable before. */
+    /** Whether the directory contains a journal, in which case the directory itself is already durable. */
     private static boolean holdsSegments(Path directory) throws IOException {
         return Files.exists(directory)
                 && new DirectoryDisk(directory).list().stream().anyMatch(SegmentHeader::isFileName);

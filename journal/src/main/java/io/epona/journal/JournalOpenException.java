@@ -1,6 +1,9 @@
 package io.epona.journal;
 
-/** A journal could not be opened, for a reason that its operator can look into. Nothing in it was changed or deleted. */
+/**
+ * Thrown when a journal cannot be opened, for a reason that the operator can investigate. No file was changed or
+ * deleted.
+ */
 public class JournalOpenException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -8,7 +11,6 @@ public class JournalOpenException extends Exception {
         super(message);
     }
 
-    /** With what is wrong, and why. */
     public JournalOpenException(String message, Throwable cause) {
         super(message, cause);
     }

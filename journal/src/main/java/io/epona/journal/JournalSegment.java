@@ -7,12 +7,12 @@ import java.io.Closeable;
 import java.io.IOException;
 
 /**
- * A file of a log.
+ * A segment file of a log.
  *
- * @param file name within the journal's directory
- * @param basePosition position of its first byte
- * @param length of the segment; the file may be shorter
- * @param createdMs when it was begun, in milliseconds since 1970
+ * @param file the file name within the journal's directory
+ * @param basePosition the position of its first byte
+ * @param length the size of the segment; the file may be smaller
+ * @param createdMs when it was started, in epoch milliseconds
  */
 public record JournalSegment(String file, long basePosition, int length, long createdMs) {
     static JournalSegment of(SegmentHeader header) {
@@ -28,9 +28,9 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         long appendPosition();
 
         /**
-         * The segment that a position lies in, and when it was begun.
+         * The segment that contains a position.
          *
-         * @throws IllegalArgumentException if it lies in none
+         * @throws IllegalArgumentException if there is none
          */
         JournalSegment segment(long position);
 
@@ -47,7 +47,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         }
 
         /**
-         * Takes back one {@link #retain}.
+         * Undoes one {@link #retain}.
          *
          * @throws IllegalStateException if the segment has no reference; nothing is changed then
          */
@@ -66,9 +66,9 @@ public record JournalSegment(String file, long basePosition, int length, long cr
     }
 
     /**
-     * The records that a segment had at a time, in order, the journal's own left out. The owner makes it,
-     * one thread reads it, which may be another. The segment may be dropped meanwhile and its file be written over: that is an error
-     * here, and never a record that was not there.
+     * Reads in order the records that a segment had when this was created, skipping the journal's internal ones. The
+     * owner creates it, and any one thread reads it. If the segment is dropped and its file reused meanwhile, reading
+     * fails; it never returns a record that was not there.
      */
     public static final class SegmentRecords implements Closeable {
         private final Disk disk;
@@ -102,7 +102,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         }
 
         /**
-         * Goes on to the next record; blocks while the file is read.
+         * Advances to the next record. Blocks while the file is read.
          *
          * @param view is pointed at it; valid until the next call
          * @return false if there is none

@@ -1,25 +1,25 @@
 package io.epona.journal;
 
-/** Is told what a {@link JournalInspection} finds, in the order of positions. Views are valid until a method returns. */
+/** Receives what a {@link JournalInspection} finds, in position order. A view is valid only during the call. */
 public interface JournalVisitor {
-    /** A record of a complete group: what recovery would hand over, if nothing were damaged. */
+    /** A record of a complete group, which recovery would replay if nothing were damaged. */
     void onRecord(RecordView view);
 
     /**
-     * A record of the journal's own.
+     * An internal batch record.
      *
-     * @param syncedPosition all before it was durable when the batch was written
+     * @param syncedPosition everything before it was synced when the batch was written
      */
     void onBatch(RecordView view, long syncedPosition);
 
-    /** Something that had been durable is damaged. */
+    /** A range that had been durable is damaged. */
     void onDamage(JournalDamage damage);
 
     /**
-     * A record that the damage reported last takes with it.
+     * A record that is lost because of the last reported damage.
      *
-     * @param isIntact true if the record is valid but of a group that is not whole; false if it is the damaged record
-     *     itself, whose bytes may say anything
+     * @param isIntact true for a valid record of an incomplete group; false for the damaged record itself, whose
+     *     content cannot be trusted
      */
     void onLost(RecordView view, boolean isIntact);
 }

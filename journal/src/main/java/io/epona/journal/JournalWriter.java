@@ -19,23 +19,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Writes and syncs what the owner publishes: all that has gathered, if it is not very much, is one batch, and what gathers
- * meanwhile is the next.
+ * Writes and syncs what the owner publishes, with group commit: everything pending, up to a size limit, forms one
+ * batch, and what accumulates meanwhile forms the next.
  *
- * <p>The owner calls {@link #publish}, {@link #writeHere}, {@link #close} and the volatile getters; all else belongs to
- * who holds the lock, which is the writer thread unless the owner writes by itself. The thread parks when there is nothing
- * to write. Bytes before the published position belong to the writer, those behind it
- * to the owner; {@link WriteBuffer#next()} and the published position are the only hand-over.
+ * <p>The owner calls {@link #publish}, {@link #writeHere}, {@link #close} and the volatile getters. All other state
+ * belongs to the lock holder, which is the writer thread unless the owner writes inline. The thread parks when there is
+ * nothing to write. Bytes before the published position belong to the writer, those after it to the owner; they
+ * synchronize only through {@link WriteBuffer#next()} and the published position.
  */
 final class JournalWriter implements Runnable {
-    /** A sync that takes no longer is worth waiting for rather than waking another thread for. */
+    /** An fsync up to this duration is done inline rather than by waking the writer thread. */
     private static final long QUICK_NS = 300_000;
 
     private static final long TYPICAL_STEP_NS = 10_000;
 
     /**
-     * A batch ends where about so much has been written. A longer one would not be quicker for its length, and those who
-     * wait for its beginning can hand in more while the rest is on its way to the disk.
+     * The approximate maximum size of a batch. A larger one would not raise throughput, and clients waiting for its
+     * first records can send more while the rest is written.
      */
     private static final int BATCH_LENGTH = 1024 * 1024;
 
@@ -49,7 +49,7 @@ final class JournalWriter implements Runnable {
     private final long journalId;
 
     private final PublishedPositions published;
-    /** Up to where what was published has to be synced, possibly a little ahead of it. */
+    /** The position up to which an fsync is required; may be slightly ahead of the published position. */
     private volatile long syncTarget;
 
     private volatile long durablePosition;
@@ -62,15 +62,15 @@ final class JournalWriter implements Runnable {
     private WriteBuffer head;
     private DiskFile file;
     private long segmentBase;
-    /** Where the next byte goes; differs from {@link #endPosition} while the writer is between two segments. */
+    /** The position of the next byte; differs from {@link #endPosition} between two segments. */
     private long writePosition;
     /** End of the records written. */
     private long endPosition;
 
     private boolean endsWithClaim;
     /**
-     * What a batch typically takes that is synced, and one that is not: about the median of the last ones, since a single one
-     * that was held up says little about the next.
+     * The typical duration of a batch with and without fsync. Approximates the recent median, since one outlier says
+     * little about the next batch.
      */
     private long typicalSyncNs = QUICK_NS;
 
@@ -97,7 +97,7 @@ final class JournalWriter implements Runnable {
         endsWithClaim = log.endsWithClaim();
         writePosition = log.endPosition();
         endPosition = writePosition;
-        // An owner that ends without closing has crashed, and is recovered from as such.
+        // An owner that exits without closing the journal is treated as having crashed.
         thread.setDaemon(true);
         published = new PublishedPositions(writePosition);
         syncTarget = writePosition;
@@ -110,7 +110,7 @@ final class JournalWriter implements Runnable {
         }
     }
 
-    /** Without a thread: writes the next batch; whether there was one. */
+    /** Unthreaded mode: writes the next batch, and returns whether there was one. */
     boolean poll() {
         if (failure != null || !hasWork()) {
             return false;
@@ -130,10 +130,10 @@ final class JournalWriter implements Runnable {
         }
     }
 
-    /** Owner: hands over all before a position, which lies between two groups. */
+    /** Owner thread: publishes everything before a position, which is a group boundary. */
     void publish(long position, DurabilityLevel level) {
         if (level == DurabilityLevel.FSYNC) {
-            // First, so that nobody who sees the position takes it for one that need not be synced.
+            // Set first, so that a thread that sees the position also sees that it needs an fsync.
             syncTarget = position;
         }
         published.add(position);
@@ -141,7 +141,7 @@ final class JournalWriter implements Runnable {
     }
 
     /**
-     * Owner: writes all before a position and makes it durable, as the thread would, unless that is under way already or
+     * Owner thread: writes everything before a position inline and makes it durable, unless a write is in progress or
      * the disk has been slow.
      *
      * @return false if nothing was done
@@ -153,7 +153,7 @@ final class JournalWriter implements Runnable {
         try {
             boolean isSynced = level == DurabilityLevel.FSYNC || isSyncDue(position);
             long typicalNs = isSynced ? typicalSyncNs : typicalWriteNs;
-            // Where a buffer ends a segment may, and to begin the next one can take long.
+            // A buffer boundary may be a segment boundary, and rolling can take long.
             if (failure != null || typicalNs > QUICK_NS || head.next() != null || pipeline.isRetiring()) {
                 return false;
             }
@@ -180,7 +180,7 @@ final class JournalWriter implements Runnable {
         return durablePosition;
     }
 
-    /** Up to where a sync was asked for with what was published. */
+    /** The position up to which published records require an fsync. */
     long syncTarget() {
         return syncTarget;
     }
@@ -202,7 +202,7 @@ final class JournalWriter implements Runnable {
         return failure;
     }
 
-    /** Owner: makes durable all that was published, marks the log as closed in good order, and ends the thread. */
+    /** Owner thread: makes everything published durable, marks the log as cleanly closed, and stops the thread. */
     void close() {
         isClosing = true;
         LockSupport.unpark(thread);
@@ -214,7 +214,7 @@ final class JournalWriter implements Runnable {
             try {
                 thread.join();
             } catch (InterruptedException e) {
-                // Giving up the files under a thread that still writes them would be worse than to close late.
+                // Keep waiting: releasing the files while the thread still writes them is worse than closing late.
                 wasInterrupted = true;
             }
         }
@@ -252,7 +252,7 @@ final class JournalWriter implements Runnable {
         } finally {
             writing.unlock();
         }
-        // Not under the lock: the owner, who hears it, may want to write the next batch itself.
+        // Outside the lock: the notified owner may want to write the next batch inline.
         listener.onDurable(target);
     }
 
@@ -272,11 +272,11 @@ final class JournalWriter implements Runnable {
     private boolean awaitWork() {
         while (!hasWork() && failure == null) {
             if (isClosing) {
-                // Once more: the owner publishes before it closes.
+                // Check again: the owner publishes before it closes.
                 return hasWork();
             }
             isParked = true;
-            // The owner publishes first and looks at isParked second, so one of the two sees the other.
+            // The owner publishes first and reads isParked second, so one of the two threads sees the other.
             if (!hasWork() && !isClosing && failure == null) {
                 LockSupport.park(this);
             }
@@ -292,7 +292,7 @@ final class JournalWriter implements Runnable {
         boolean isSynced = isSyncDue(target);
         endsWithClaim &= writePosition == target;
         while (writePosition < target) {
-            // The successor first: the end of a buffer is final, and visible, only if it has one.
+            // Read the successor first: a buffer's end is final and visible only once it has one.
             WriteBuffer next = head.next();
             long limit = next == null ? target : Math.min(target, head.endPosition());
             if (limit > writePosition) {
@@ -343,7 +343,7 @@ final class JournalWriter implements Runnable {
         endPosition = limit;
     }
 
-    /** Goes on in the segment of the head. */
+    /** Rolls to the segment of the head buffer. */
     private void roll(boolean isSynced) throws IOException {
         SegmentChangeEvent event = FlightRecording.isOn() ? SegmentChangeEvent.begun() : null;
         if (isSynced) {
@@ -374,7 +374,10 @@ final class JournalWriter implements Runnable {
         }
     }
 
-    /** Ends the log with a batch that claims all before it as synced, so that any later damage shows as such. */
+    /**
+     * Ends the log with a batch record that declares everything before it synced, so that later damage is not mistaken
+     * for a torn tail.
+     */
     private void claimAll() throws IOException {
         if (!endsWithClaim) {
             pipeline.awaitRetired();

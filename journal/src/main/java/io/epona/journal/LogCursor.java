@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.LongSupplier;
 
-/** Walks a log, in memory where it still is there, and in long stretches of its files where not. */
+/** Iterates over a log, reading from the in-memory tail where possible and otherwise from the files in large blocks. */
 final class LogCursor implements JournalCursor {
     private static final int WINDOW_LENGTH = 256 * 1024;
 
@@ -28,7 +28,7 @@ final class LogCursor implements JournalCursor {
     private long windowEnd;
     private long position;
 
-    /** @param durablePosition up to where files may be read: what lies beyond is in memory */
+    /** @param durablePosition the limit for reads from files; later records are in memory */
     LogCursor(
             SegmentCatalog catalog,
             HotTail hotTail,
@@ -69,7 +69,7 @@ final class LogCursor implements JournalCursor {
         return true;
     }
 
-    /** Moves on to where a record is. Returns its segment, or -1 at the limit. */
+    /** Advances to the next record position. Returns its segment, or -1 at the limit. */
     private int enterSegment() {
         while (position < limit) {
             int segment = catalog.indexOf(position);
@@ -98,8 +98,8 @@ final class LogCursor implements JournalCursor {
     }
 
     /**
-     * The damaged record's length cannot be trusted, so each place is tried where a record could start. A checksum covers the
-     * record's position, so a copy of a record inside a body does not pass.
+     * The damaged record's length cannot be trusted, so every aligned position is tried. A checksum covers the record's
+     * position, so a copy of a record inside a body is not accepted.
      */
     @Override
     public void skipDamage() {
@@ -153,7 +153,7 @@ final class LogCursor implements JournalCursor {
         }
     }
 
-    /** Brings bytes from the position on into the window; false if the file ends before them. */
+    /** Loads bytes at the current position into the window. Returns false if the file ends before them. */
     private boolean load(int segment, int length) throws IOException {
         if (position >= windowStart && position + length <= windowEnd) {
             return true;

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Reads a log from its start to where it ends, hands over the records of complete groups, and refuses the log if what
- * comes later shows that it should not have ended there. Changes nothing.
+ * Scans a log to its end for recovery and replays the records of complete groups. Rejects the log if later data proves
+ * that it should not end there. Changes nothing.
  */
 final class LogScan {
     private static final int NO_GROUP = -1;
@@ -34,7 +34,7 @@ final class LogScan {
         this(disk, segments, onRecord, batch -> {});
     }
 
-    /** @param onBatch is given the journal's own records, in order with the others */
+    /** @param onBatch receives the internal batch records, in order with the others */
     LogScan(Disk disk, List<SegmentHeader> segments, RecordHandler onRecord, RecordHandler onBatch) {
         this.disk = disk;
         this.segments = segments;
@@ -57,25 +57,25 @@ final class LogScan {
         return endPosition;
     }
 
-    /** Where the last byte that is not zero ends in that segment; {@link #endPosition()} if nothing was torn. */
+    /** The end of the last non-zero byte in that segment; {@link #endPosition()} if nothing was torn. */
     long contentEnd() {
         return contentEnd;
     }
 
     /**
-     * Where in that segment ends what may have been written behind the end of the log; {@link #endPosition()} if nothing
-     * was. In a segment that has been another before, {@link #contentEnd()} tells nothing of the kind.
+     * The end of the torn tail in that segment; {@link #endPosition()} if there is none. In a recycled segment, {@link
+     * #contentEnd()} cannot show this.
      */
     long tornEnd() {
         return tornEnd;
     }
 
-    /** Whether the last record claims all before it as synced. */
+    /** Whether the last record declares everything before it synced. */
     boolean endsWithClaim() {
         return endsWithClaim;
     }
 
-    /** Where the group begins that the last run could not complete; {@code elsewhere} if there is none. */
+    /** The start of the group that the last run left incomplete, or {@code elsewhere} if there is none. */
     long incompleteGroup(long elsewhere) {
         return groupStart == NO_GROUP ? elsewhere : groupStart;
     }
@@ -84,7 +84,7 @@ final class LogScan {
         run(0, segments.get(0).firstRecordPosition());
     }
 
-    /** Begins in the middle of the log, at the first record of a group. */
+    /** Starts in the middle of the log, at the first record of a group. */
     void run(int firstSegment, long start) throws IOException, JournalCorruptException {
         groupStart = NO_GROUP;
         endsWithClaim = false;
@@ -106,8 +106,8 @@ final class LogScan {
     }
 
     /**
-     * Whether complete groups follow one another from a position to another, both between two groups. Hands over what it
-     * meets, as {@link #run(int, long)} does.
+     * Whether the log has only complete groups from one group boundary to another. Replays them, as {@link #run(int,
+     * long)} does.
      */
     boolean reaches(int firstSegment, long start, long end) throws IOException, JournalCorruptException {
         long position = start;
@@ -125,14 +125,14 @@ final class LogScan {
         return position >= end && groupStart == NO_GROUP;
     }
 
-    /** Where the records of a segment have to end. */
+    /** The position at which a segment's records must end. */
     long recordLimit(int index) {
         return index + 1 < segments.size()
                 ? segments.get(index + 1).previousEnd()
                 : segments.get(index).nextBasePosition();
     }
 
-    /** @return the limit, or the position at which no valid record is */
+    /** @return the limit, or the first position without a valid record */
     private long scanSegment(int index, long start, long limit) throws IOException, JournalCorruptException {
         long position = start;
         while (position < limit) {
@@ -173,8 +173,8 @@ final class LogScan {
     /** Reads a group of several records a second time, now that it is known to be complete. */
     private void deliverGroup(int lastSegment, long lastPosition) throws IOException {
         if (groupSegment == lastSegment) {
-            // The scanner's window mostly has it still. Another one would read a whole window for each small
-            // transaction.
+            // The scanner's window usually still holds the group. A second scanner would read a whole window for each
+            // small transaction.
             deliver(scanner, groupStart, lastPosition, segments.get(lastSegment));
             return;
         }
@@ -207,12 +207,12 @@ final class LogScan {
     }
 
     /**
-     * Unsynced writes reach a disk in any order, so valid records behind a damaged one prove nothing; but a batch that
-     * says that all was synced beyond the damaged place proves that something durable was lost.
+     * Unsynced writes reach the disk in any order, so valid records after a damaged one prove nothing. But a batch
+     * record whose synced position lies beyond the damage proves that durable data was lost.
      */
     private void searchClaims(int damagedSegment, long damagedPosition, String reason)
             throws IOException, JournalCorruptException {
-        // When this run went on behind damage, an earlier one may have found what is needed.
+        // If this run resumed after damage, an earlier run may already have found such a batch record.
         if (highestClaim <= damagedPosition) {
             searchBehindEnd();
         }
@@ -228,7 +228,7 @@ final class LogScan {
             long start = index == endSegment ? endPosition : segment.firstRecordPosition();
             try (DiskFile file = disk.openToRead(segment.fileName())) {
                 scanner.open(file, segment.basePosition());
-                // What lies beyond the end of the file is zeros.
+                // Everything beyond the end of the file reads as zeros.
                 long limit = Math.min(segment.nextBasePosition(), segment.basePosition() + file.length());
                 RecordScanner.Remains remains = scanner.search(start, limit);
                 highestClaim = Math.max(highestClaim, remains.highestClaim());

@@ -12,25 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that the log goes on in when its newest segment is full. It has a forced header and the segment's name, both
- * synced, before anything is written to it: so a roll waits for no sync, and no crash leaves a file under the name of a
- * spare with records in it whose positions the log will use again.
+ * Prepares the file that the log rolls to when its newest segment is full. Its header and its segment name are both
+ * synced before any record is written to it. So a roll waits for no fsync, and no crash leaves a spare file with
+ * records whose positions the log will reuse.
  *
- * <p>The header says that the segment has not begun. At most one file says so, the newest: the next one is not named before
- * the header of the newest segment, which is written over when that begins, is durable.
+ * <p>The header marks the segment as not started. At most one file, the newest, is marked so: the next file is not
+ * named until the newest segment's header, which is overwritten when that segment starts, is durable.
  *
- * <p>The writer calls {@link #begin}; {@link #urgent} and {@link #allow} may be called by any thread, all else by the
- * pipeline's.
+ * <p>The writer calls {@link #begin}, any thread may call {@link #urgent} and {@link #allow}, and the pipeline thread
+ * calls the rest.
  */
 final class NextSegment {
-    /** A segment that is not worth filling with zeros first, while it gets its header. */
+    /** The temporary name of a sparse segment file, which is not zero-filled first, while it gets its header. */
     static final String HOLE_FILE = "hole.tmp";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(NextSegment.class);
 
     /**
-     * With so much room a segment need not be allocated before it is used: what the newest still takes, this one, and what
-     * others write meanwhile.
+     * With space for this many segments, a sparse file is safe: it covers the rest of the newest segment, this one, and
+     * other writers.
      */
     private static final int AMPLE_SEGMENTS = 5;
 
@@ -50,7 +50,7 @@ final class NextSegment {
     private boolean hasEnded;
     private IOException failure;
 
-    /** @param wakePipeline has {@link #step} called soon */
+    /** @param wakePipeline causes {@link #step} to be called soon */
     NextSegment(
             Disk disk,
             JournalConfig config,
@@ -70,12 +70,12 @@ final class NextSegment {
         return newest.next(config.clock().millis(), config.segmentLength());
     }
 
-    /** What the writer waits for, or null. */
+    /** The header of the segment that the writer is waiting for, or null. */
     synchronized SegmentHeader urgent() {
         return isUrgent ? header : null;
     }
 
-    /** The header of the newest segment is durable. */
+    /** Called when the newest segment's header is durable, so that the next one may be prepared. */
     void allow() {
         synchronized (this) {
             isAllowed = true;
@@ -84,11 +84,11 @@ final class NextSegment {
     }
 
     /**
-     * Writer: begins the segment, and waits for its file if need be. The header is written, not forced: until it is
-     * durable, no record behind it is. A segment that begins with a record longer than the file makes the file longer,
-     * and before it says so in its header: what kills the process in between leaves a file that has not begun.
+     * Writer thread: starts the segment, waiting for its file if necessary. The header is written but not synced; until
+     * it is durable, no record after it is. If the first record is larger than the file, the file is extended before
+     * the header says so, so a crash in between leaves a segment that has not started.
      *
-     * @param pipelineStep runs the pipeline while this waits for it; null if the pipeline has a thread
+     * @param pipelineStep runs the pipeline during the wait; null if the pipeline has a thread
      */
     DiskFile begin(SegmentHeader begun, Runnable pipelineStep) throws IOException {
         DiskFile taken;
@@ -109,11 +109,10 @@ final class NextSegment {
             isAllowed = false;
             release();
         }
-        // The reserve has one less now.
+        // The reserve has lost a spare.
         wakePipeline.run();
         try {
-            // If someone has taken the files away since it was named, nobody may be told that anything there is
-            // durable.
+            // Fails if the file was removed since it was named: records in it must not be reported as durable.
             disk.openToRead(begun.fileName()).close();
             if (begun.segmentLength() > preparedLength) {
                 taken.write(begun.segmentLength() - 1, ByteBuffer.allocate(1));
@@ -157,16 +156,16 @@ final class NextSegment {
         }
     }
 
-    /** The header of the newest segment may be lost, so there will be no other. */
+    /** The newest segment's header may be lost, so no further segment is prepared. */
     synchronized void refuse(IOException cause) {
         failure = cause;
         hasGivenUp = true;
         notifyAll();
     }
 
-    /** There is no more to be done for a writer that waits. */
+    /** Fails the writer's wait, because no file can be provided. */
     synchronized void giveUp(SegmentHeader urgent) {
-        // If it has got that, it may wait for another by now.
+        // If the writer got that segment, it may be waiting for a later one by now.
         if (urgent == header) {
             hasGivenUp = true;
             notifyAll();
@@ -174,10 +173,10 @@ final class NextSegment {
     }
 
     /**
-     * Prepares the file, if there is anything to make it of.
+     * Prepares the file from a spare or as a sparse file, if possible.
      *
-     * @param isDiskBusy whether there is no time to fill one with zeros, or to put one that was in the place of a hole
-     * @return after how many nanoseconds to try again, or {@link SegmentReserve#NOTHING_TO_DO}
+     * @param isDiskBusy whether there is no time to zero-fill a file, or to replace a sparse file with a spare
+     * @return the nanoseconds until the next attempt, or {@link SegmentReserve#NOTHING_TO_DO}
      */
     long step(boolean isDiskBusy) {
         SegmentHeader wanted;
@@ -192,7 +191,7 @@ final class NextSegment {
             }
             taken = pool.take();
             if (taken != null) {
-                // From here on the writer would have to wait, so nothing is done to a segment that has begun.
+                // From here on the writer would have to wait, so a segment that has started is never touched.
                 hole = file;
                 release();
             }
@@ -221,10 +220,10 @@ final class NextSegment {
     }
 
     /**
-     * The journal has not failed before it needs the segment. A writer that waits has given up only after an attempt that
-     * was made for it, and was not the first.
+     * Handles a failed attempt. The journal fails only when it needs the segment: a waiting writer gives up only after
+     * an attempt that was made for it and was not the first.
      *
-     * @return after how many nanoseconds to try again
+     * @return the nanoseconds until the next attempt
      */
     private synchronized long fail(SegmentHeader wanted, IOException cause, boolean isAwaited) {
         boolean isFirst = failure == null;
@@ -248,7 +247,7 @@ final class NextSegment {
         notifyAll();
     }
 
-    /** What cannot be named is given up: nobody knows what is wrong with it. */
+    /** A file that cannot be named is deleted, since its state is unknown. */
     private DiskFile commission(DiskFile newFile, String name, SegmentHeader newHeader) throws IOException {
         try {
             commission(disk, newFile, name, newHeader);
@@ -279,14 +278,14 @@ final class NextSegment {
         }
     }
 
-    /** Creates a file as long as a segment that takes no space yet. */
+    /** Creates a sparse file of the segment size. */
     static DiskFile createHole(Disk disk, int length) throws IOException {
         DiskFile hole = disk.open(HOLE_FILE);
         hole.write(length - 1, ByteBuffer.allocate(1));
         return hole;
     }
 
-    /** Names a file as a segment, after its header has been forced, so that none is ever seen without. */
+    /** Syncs the header and then gives the file its segment name, so that no segment is ever seen without a header. */
     static void commission(Disk disk, DiskFile file, String name, SegmentHeader header) throws IOException {
         file.write(0, header.encode());
         file.force();
@@ -294,7 +293,7 @@ final class NextSegment {
         disk.sync();
     }
 
-    /** Makes a spare of it again, since the journal is closed and nothing was written to it; deletes a hole. */
+    /** On close, returns the unused file to the spares, or deletes it if it is sparse. */
     void giveBack() {
         DiskFile left;
         SparePool.Spare leftSpare;
@@ -317,12 +316,12 @@ final class NextSegment {
             }
             disk.sync();
         } catch (IOException e) {
-            // Recovery does it as well.
-            LOGGER.warn("next segment cannot be given back: directory={} file={}", disk, name, e);
+            // Recovery cleans this up too.
+            LOGGER.warn("cannot release the prepared segment: directory={} file={}", disk, name, e);
         }
     }
 
-    /** Lets go of the file, if it is still there; nothing will be prepared any more. */
+    /** Closes the file, if there is one, and stops preparing segments. */
     synchronized void end() {
         hasEnded = true;
         if (file != null) {

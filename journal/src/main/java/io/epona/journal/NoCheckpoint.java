@@ -2,7 +2,9 @@ package io.epona.journal;
 
 import org.agrona.DirectBuffer;
 
-/** A checkpoint that goes nowhere: of a journal that keeps nothing, or will not keep what there is. */
+/**
+ * A checkpoint writer that discards its input, for a journal that stores nothing or will not keep its current content.
+ */
 public final class NoCheckpoint implements CheckpointWriter {
     private long length;
     private boolean isDone;

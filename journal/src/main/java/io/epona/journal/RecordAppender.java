@@ -9,12 +9,12 @@ import java.time.InstantSource;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Gives records their positions and lays them out in memory, as the segments on disk will hold them. Used by the owner
- * alone; never blocks.
+ * Assigns positions to records and lays them out in memory as the segments will hold them. Owner thread only; never
+ * blocks.
  *
- * <p>The first group after a flush is preceded by a batch record, whose content the writer fills in. The end of each
- * segment keeps room for one more, so that a journal can always be closed in good order. A record that is longer than a
- * segment gets one that holds it.
+ * <p>The first group after a flush is preceded by a batch record, whose content the writer fills in. Each segment
+ * reserves space for one more at its end, so that the journal can always be closed cleanly. A record larger than a
+ * segment gets a segment that fits it.
  */
 final class RecordAppender {
     private final HotTail hotTail;
@@ -101,12 +101,12 @@ final class RecordAppender {
         appendPosition = segmentBase + SegmentHeader.LENGTH;
     }
 
-    /** How long the body of a record can be that fits into a segment of the usual length. */
+    /** The largest record body that fits into a segment of the configured size. */
     int usualRoom() {
         return segmentLength - SegmentHeader.LENGTH - RecordFormat.BATCH_LENGTH - RecordFormat.HEADER_LENGTH;
     }
 
-    /** How long the segment is that a record would begin: as long as others, unless the record does not fit in there. */
+    /** The size of a segment that starts with this record: the configured size, unless the record needs more. */
     private int segmentLengthFor(int recordLength) {
         int needed = SegmentHeader.LENGTH + recordLength + RecordFormat.BATCH_LENGTH;
         return Math.max(segmentLength, needed + JournalConfig.SEGMENT_UNIT - 1 & -JournalConfig.SEGMENT_UNIT);
@@ -139,7 +139,7 @@ final class RecordAppender {
 
     /** Whether records were appended of a group that is not complete. */
     boolean isGroupOpen() {
-        // A batch record in front of the group is not part of it, but only a claim puts one there.
+        // A batch record is not part of the group, but it is only written by the claim that opens one.
         return appendPosition != completePosition;
     }
 

@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-/** Is given the records that a journal recovers, each once and in order, on the thread that opens it. */
+/** Receives each recovered record once and in order, on the thread that opens the journal. */
 @FunctionalInterface
 public interface RecordHandler {
     /** @param view one record; valid until this method returns */

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
-/** Reads durable records from their files, and checks their checksums. Used by the owner alone. */
+/** Reads durable records from their files and verifies their checksums. Owner thread only. */
 final class RecordReader {
     private final SegmentCatalog catalog;
     private final BlockCache cache;
@@ -77,7 +77,7 @@ final class RecordReader {
         if (length <= BlockCache.BLOCK_LENGTH) {
             assemble(segment, position, length, durablePosition);
         } else {
-            // Through the cache it would push everything else out.
+            // Bypass the cache: this record would evict everything else.
             assembledBytes.clear().limit(length);
             catalog.read(segment, position - catalog.base(segment), assembledBytes);
         }

@@ -8,7 +8,7 @@ import io.epona.journal.segment.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Looks at places of a segment file where records may be. Not thread-safe; allocates only for longer records. */
+/** Probes positions of a segment file for valid records. Not thread-safe; allocates only for large records. */
 final class RecordScanner {
     private final FileWindow window = new FileWindow();
     private final RecordChecksum checksum;
@@ -28,10 +28,10 @@ final class RecordScanner {
     }
 
     /**
-     * Looks for a whole and valid record.
+     * Checks for a complete, valid record at a position.
      *
-     * @param limit up to which it may reach
-     * @return the length of the record, or 0 if there is none, for the {@link #reason()}
+     * @param limit the position that it must not extend beyond
+     * @return the size of the record, or 0 if there is none; see {@link #reason()}
      */
     int find(long newPosition, long limit) throws IOException {
         position = newPosition;
@@ -72,12 +72,12 @@ final class RecordScanner {
         return 0;
     }
 
-    /** Why the last place looked at holds no record. */
+    /** Why the last probed position holds no record. */
     String reason() {
         return reason;
     }
 
-    /** How long the record at the last place says it is, if all that speaks against it is its checksum; else 0. */
+    /** The declared size of the last probed record if only its checksum is wrong, otherwise 0. */
     int suspectLength() {
         return suspectLength;
     }
@@ -94,7 +94,7 @@ final class RecordScanner {
         return RecordFormat.endsGroup(window.view(), index);
     }
 
-    /** Of a batch: up to where all had been synced when it was written. */
+    /** For a batch record, the position up to which the log was synced when it was written. */
     long syncedPosition() {
         return window.view().getLong(index + RecordFormat.SYNCED_POSITION_OFFSET);
     }
@@ -104,11 +104,8 @@ final class RecordScanner {
     }
 
     /**
-     * Looks through a range in which anything may be for valid batches, at every place where one could start, and for the
-     * records that follow them. Only what says of itself that it is as short as a batch is checked wherever it may be, so
-     * that the work stays in proportion to the range.
-     *
-     * @return what was found
+     * Searches a range of unknown content for valid batch records, at every aligned position, and for the records that
+     * follow them. Only candidates with the length of a batch record are verified, so the work is linear in the range.
      */
     Remains search(long start, long limit) throws IOException {
         long highestClaim = Remains.NO_CLAIM;
@@ -132,7 +129,7 @@ final class RecordScanner {
         return new Remains(highestClaim, contentEnd, validEnd);
     }
 
-    /** Where the valid records end that follow one another from a position on. */
+    /** The end of the consecutive valid records that start at a position. */
     private long chainEnd(long start, long limit) throws IOException {
         long at = start;
         for (int length = find(at, limit); length != 0; length = find(at, limit)) {
@@ -142,10 +139,10 @@ final class RecordScanner {
     }
 
     /**
-     * Where the records end that follow one another from a position on if one that is damaged is taken along, unless that
-     * is one from an earlier use of the file.
+     * The end of the consecutive records that start at a position, including one damaged record unless it is left over
+     * from the file's previous use.
      *
-     * @param formerBase where the segment was then
+     * @param formerBase the base position of that previous use
      */
     long tornEnd(long start, long limit, long formerBase) throws IOException {
         long at = chainEnd(start, limit);
@@ -164,11 +161,11 @@ final class RecordScanner {
     }
 
     /**
-     * What is left of the log behind its end.
+     * What was found after the end of the log.
      *
-     * @param highestClaim the highest position that a valid batch claims as synced, or {@link #NO_CLAIM}
-     * @param contentEnd where the last word that is not zero ends
-     * @param validEnd where the last record ends that was found to be valid
+     * @param highestClaim the highest synced position in a valid batch record, or {@link #NO_CLAIM}
+     * @param contentEnd the end of the last non-zero word
+     * @param validEnd the end of the last valid record
      */
     record Remains(long highestClaim, long contentEnd, long validEnd) {
         static final long NO_CLAIM = -1;

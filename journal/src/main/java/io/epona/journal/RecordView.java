@@ -4,8 +4,8 @@ import io.epona.journal.segment.RecordFormat;
 import org.agrona.DirectBuffer;
 
 /**
- * Points at one record in memory that a journal owns. Made once by its user and pointed anew by each read, so that reading
- * allocates nothing. Not thread-safe.
+ * A reusable flyweight over one record in memory that a journal owns, so that reading allocates nothing. Not
+ * thread-safe.
  */
 public final class RecordView {
     private DirectBuffer buffer;
@@ -16,12 +16,12 @@ public final class RecordView {
     private int version;
     private long timestampMs;
 
-    /** The address of the record. */
+    /** The record's position in the log. */
     public long position() {
         return position;
     }
 
-    /** What the record is, as its appender said. */
+    /** The type that the record was appended with. */
     public int type() {
         return type;
     }
@@ -41,12 +41,12 @@ public final class RecordView {
         return RecordFormat.endsGroup(buffer, offset - RecordFormat.HEADER_LENGTH);
     }
 
-    /** How much of the log the record takes: header, body and padding. */
+    /** The size of the record in the log: header, body and padding. */
     public int recordLength() {
         return RecordFormat.recordLength(length);
     }
 
-    /** Where the body is, from {@link #offset()}; not to be written to. */
+    /** The buffer that holds the body at {@link #offset()}. Must not be modified. */
     public DirectBuffer buffer() {
         return buffer;
     }
@@ -64,7 +64,7 @@ public final class RecordView {
     /** Points at the record whose header is at an offset. */
     void point(DirectBuffer newBuffer, int headerOffset, long newPosition) {
         if (buffer != newBuffer) {
-            // To write what is there already would be work for the garbage collector.
+            // Skipping a redundant store avoids the garbage collector's write barrier.
             buffer = newBuffer;
         }
         position = newPosition;

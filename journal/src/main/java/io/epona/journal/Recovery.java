@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a log whatever a crash has left of it. All that the scan may refuse it refuses before anything is changed.
+ * Opens a log after a shutdown or a crash. If the scan rejects the log, it does so before any file is changed.
  *
- * <p>What lies behind the last complete group is zeroed before the log goes on there: were it left, a later crash could
- * tear the log exactly where old and valid records go on, and those would come back from the dead. In a file that was
- * another segment before, no one can tell what is torn from what is older, so all of it is zeroed.
+ * <p>Everything after the last complete group is zeroed before appending resumes. Otherwise a later crash could tear
+ * the log exactly where old valid records continue, and resurrect them. In a recycled file, a torn tail cannot be
+ * distinguished from older content, so all of it is zeroed.
  */
 final class Recovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(Recovery.class);
     private static final int ZEROS_LENGTH = 128 * 1024;
-    /** The first segment is no longer: whoever starts a journal would have to wait until it is filled with zeros. */
+    /** The maximum size of the first segment, because startup waits until it is zero-filled. */
     private static final int FIRST_LENGTH = 4 * 1024 * 1024;
 
     private static final List<String> TEMPORARY_FILES = List.of(
@@ -93,9 +93,9 @@ final class Recovery {
     }
 
     /**
-     * A segment that had not begun is taken out before anything is appended, or the log might go on there over what an
-     * unsynced write has left. It is made a spare again once it has been filled with zeros: a disk that is full may have no
-     * room for another.
+     * Removes a segment that had not started before anything is appended, or the log might continue there over the
+     * remains of an unsynced write. It is zero-filled and reused as a spare, since a full disk may have no space for
+     * another.
      */
     private void clearNext(SegmentListing listing) throws IOException {
         String name = listing.next().fileName();
@@ -123,7 +123,7 @@ final class Recovery {
         DiskFile file = NextSegment.createHole(disk, length);
         try {
             if (config.level() == DurabilityLevel.FSYNC) {
-                // Really there, so that no sync of what is written over them has to change metadata.
+                // Allocate the blocks, so that later fsyncs need not update metadata.
                 fill(file, 0, length);
             }
             NextSegment.commission(disk, file, NextSegment.HOLE_FILE, header);
@@ -137,7 +137,7 @@ final class Recovery {
 
     private RecoveredLog heal(List<SegmentHeader> segments, LogScan scan, List<SparePool.Spare> spares)
             throws IOException {
-        // The newest first, so that a crash in between leaves no gap.
+        // Newest first, so that a crash in between leaves no gap.
         for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
             String name = segments.get(index).fileName();
             LOGGER.info("segment of an incomplete group set aside: directory={} segment={}", disk, name);
@@ -149,7 +149,7 @@ final class Recovery {
         try {
             clearTail(file, last, scan);
             fill(file, file.length(), last.segmentLength());
-            // What the dead process wrote but did not sync is about to be called durable.
+            // What the previous process wrote but did not sync is about to be reported as durable.
             file.force();
         } catch (IOException e) {
             file.close();
@@ -170,7 +170,9 @@ final class Recovery {
                 isWhole(SegmentReserve.PREPARED_FILE));
     }
 
-    /** What the dead process left to be synced in the background is about to be called durable as well. */
+    /**
+     * Syncs the finished segments that the previous process left unsynced, which are about to be reported as durable.
+     */
     private void forceUnsynced(List<SegmentHeader> segments, int last) throws IOException {
         long syncedPosition = segments.get(last).syncedPosition();
         for (SegmentHeader segment : segments.subList(0, last)) {

@@ -25,10 +25,10 @@ import java.util.function.BooleanSupplier;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The journal on a disk: segment files in one directory, which one journal holds at a time.
+ * The file-based journal: segment files in one directory, which one journal locks at a time.
  *
- * <p>Threads, waiting and failure are as {@link Journal} says. The writer thread belongs to the journal and parks when it
- * has nothing to write. In the steady state neither appending nor reading allocates.
+ * <p>See {@link Journal} for threading, blocking and failure. The journal owns a writer thread, which parks when idle.
+ * In the steady state, neither appending nor reading allocates.
  */
 public final class SegmentJournal implements Journal {
     private final JournalConfig config;
@@ -78,16 +78,16 @@ public final class SegmentJournal implements Journal {
     }
 
     /**
-     * Opens a journal, or starts an empty one, and recovers what it holds. Blocks while it reads all of it.
+     * Opens and recovers a journal, or creates an empty one. Blocks while it is read.
      *
-     * <p>What a crash has torn off the end is set aside in a file of its own, and the log goes on before it. If this
-     * throws, records may have been handed over that are to be forgotten.
+     * <p>A torn tail is set aside in a separate file, and appending resumes before it. If this method throws, the
+     * caller must discard any records that it has received.
      *
-     * @param onRecovered is given every record of every complete group, in order, before this returns
+     * @param onRecovered receives every record of every complete group, in order, before this returns
      * @param listener is called from the writer thread, possibly before this returns
      * @throws JournalLockedException if another journal holds the directory, in this process or another
-     * @throws JournalCorruptException if something is damaged that had become durable
-     * @throws JournalOpenException if the directory cannot be used, or was written in a format that is not known
+     * @throws JournalCorruptException if durable data is damaged
+     * @throws JournalOpenException if the directory is unusable or has an unknown format
      */
     public static SegmentJournal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
@@ -95,7 +95,7 @@ public final class SegmentJournal implements Journal {
         return open(config, new DirectoryDisk(config.directory()), lock, onRecovered, listener, Scheduling.THREADED);
     }
 
-    /** Opens over any disk; closes the lock when the journal is closed or cannot be opened. */
+    /** Opens a journal on any {@link Disk}. Closes the lock when the journal is closed or cannot be opened. */
     static SegmentJournal open(
             JournalConfig config,
             Disk disk,
@@ -175,10 +175,11 @@ public final class SegmentJournal implements Journal {
     }
 
     /**
-     * Ends a batch that the writer gets later, by {@link #writeTo}, or never: for an owner who has to ask others first. From then
-     * on {@link #flush} and {@link #close}, which hand over everything, are not for that owner; it ends by {@link #abandon}.
+     * Ends a batch without passing it to the writer, for an owner that must replicate it first and may then call {@link
+     * #writeTo}. Such an owner must not call {@link #flush} or {@link #close}, which write everything; it closes with
+     * {@link #abandon}.
      *
-     * @return where the batch ends, behind the last complete group
+     * @return the end of the batch, after the last complete group
      */
     public long seal() {
         appender.endBatch();
@@ -186,10 +187,9 @@ public final class SegmentJournal implements Journal {
     }
 
     /**
-     * Hands the batches before a position to the writer.
+     * Passes the batches before a position to the writer. All calls come from one thread, which need not be the owner.
      *
-     * @param position as {@link #seal} gave it, higher than in former calls. One thread, which need not be the owner, makes
-     *     them all
+     * @param position as returned by {@link #seal}, and higher than in earlier calls
      */
     public void writeTo(long position, DurabilityLevel level) {
         writer.publish(position, level);
@@ -209,7 +209,7 @@ public final class SegmentJournal implements Journal {
         return isDurable;
     }
 
-    /** Whether what was flushed at a lower level need not be synced after all. */
+    /** False if records that were flushed at a lower level now need an fsync that has not been requested yet. */
     private boolean isSyncAskedFor(long position, DurabilityLevel level) {
         return level != DurabilityLevel.FSYNC || writer.syncTarget() >= position;
     }
@@ -236,9 +236,9 @@ public final class SegmentJournal implements Journal {
     }
 
     /**
-     * Keeps the files of dropped segments, unless the disk is full, so that they can be copied. Any thread.
+     * Keeps the files of dropped segments so that they can be copied, unless the disk is full. Any thread.
      *
-     * @return ends that, once, and tells whether all files stayed
+     * @return an action to call once, which releases the pin and returns whether all files were kept
      */
     public BooleanSupplier pinSegments() {
         return pipeline.pinSegments();
@@ -444,8 +444,8 @@ public final class SegmentJournal implements Journal {
     }
 
     /**
-     * Closes the journal without what the writer has not been given: the next to open it finds nothing of that. Blocks until the
-     * rest is synced; further calls do nothing.
+     * Closes the journal, discarding what was not passed to the writer. Blocks until the rest is synced; further calls
+     * do nothing.
      */
     public void abandon() {
         if (isClosed) {

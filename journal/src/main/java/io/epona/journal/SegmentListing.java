@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the segments of a journal and checks that their headers make one log. */
+/** Lists the segments of a journal and verifies that their headers form one log. */
 final class SegmentListing {
-    /** A header that is written over just now may be read half old and half new. */
+    /** A header that is being overwritten may be read half old and half new. */
     private static final int READ_ATTEMPTS = 3;
 
     private final Disk disk;
@@ -21,33 +21,33 @@ final class SegmentListing {
         this.disk = disk;
     }
 
-    /** The newest file, if a crash kept it from becoming a segment; else null. */
+    /** The newest file if a crash left it without a header, otherwise null. */
     String headlessFile() {
         return headlessFile;
     }
 
-    /** The header of the newest file, if that waits to become a segment; else null. */
+    /** The header of the newest file if it is prepared but not started, otherwise null. */
     SegmentHeader next() {
         return next;
     }
 
     /**
-     * Whether records were written to the file that waits to become a segment. Then a power loss has taken its header back,
-     * and since a sync would have kept that, nothing there was synced.
+     * Whether the prepared file contains records. If so, a power loss reverted its header; an fsync would have kept the
+     * header, so none of the records were synced.
      */
     boolean holdsNextRecords() throws IOException {
         try (DiskFile file = disk.openToRead(next.fileName())) {
             RecordScanner scanner = new RecordScanner(next.journalId());
             scanner.open(file, next.basePosition());
             long start = next.firstRecordPosition();
-            // One that was to begin with a long record is longer than its old header says.
+            // A file that was extended for a large first record is longer than its old header says.
             long limit = next.basePosition() + file.length();
             return scanner.find(start, limit) != 0
                     || scanner.search(start, limit).highestClaim() != RecordScanner.Remains.NO_CLAIM;
         }
     }
 
-    /** Reads all headers; a newest file that is not a segment is left out. Oldest first, possibly none. */
+    /** Reads all headers, oldest first, possibly none. Omits a newest file that is not a segment. */
     List<SegmentHeader> load() throws IOException, JournalOpenException {
         List<String> names =
                 disk.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
@@ -97,7 +97,7 @@ final class SegmentListing {
         }
         SegmentHeader header = SegmentHeader.decode(bytes);
         if (!header.fileName().equals(name)) {
-            throw corrupt("segment has another's name: expected=" + header.fileName(), name);
+            throw corrupt("segment file has the wrong name: expected=" + header.fileName(), name);
         }
         if (header.segmentLength() < SegmentHeader.LENGTH
                 || header.basePosition() < 0
@@ -128,8 +128,8 @@ final class SegmentListing {
     }
 
     /**
-     * Whether a file without a header was a segment once. A header is forced before its file is named, so a crash alone
-     * leaves no records behind a missing one.
+     * Whether a file without a header was once a segment. A header is synced before its file is named, so a crash alone
+     * never leaves records after a missing header.
      */
     private boolean holdsRecords(String name, SegmentHeader previous) throws IOException {
         long base = SegmentHeader.basePosition(name);

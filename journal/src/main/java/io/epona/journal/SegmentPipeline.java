@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that looks after segments, so that neither the writer nor the owner waits for that: it names the next
- * segment and keeps more files ready, syncs finished segments where the writer did not, drops old ones, and writes
- * checkpoints. All steps are short, and those that the writer may have to wait for come first.
+ * The background thread that maintains segment files, so that neither the writer nor the owner waits for that. It
+ * prepares the next segment and spare files, syncs finished segments that the writer did not, drops old ones, and
+ * writes checkpoints. All steps are short, and those that the writer may wait for come first.
  *
  * <p>The writer calls {@link #begin}, {@link #settle}, {@link #retire}, {@link #awaitRetired}, {@link #onSynced} and
  * {@link #onBatch}; any thread may call the others.
@@ -28,12 +28,12 @@ import org.slf4j.LoggerFactory;
 final class SegmentPipeline {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentPipeline.class);
 
-    /** A batch of this length or more keeps the disk busy, so that other work on it can wait. */
+    /** A batch of at least this size marks the disk as busy, which defers background work. */
     private static final int BIG_BATCH_LENGTH = 128 * 1024;
 
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** In place of the newest segment's base when its header is durable: no position is higher. */
+    /** Replaces the newest segment's base once its header is durable; no position is higher. */
     private static final long SETTLED = Long.MAX_VALUE;
 
     private final Disk disk;
@@ -60,7 +60,7 @@ final class SegmentPipeline {
     /** Base of the newest segment while its header may not be durable. */
     private volatile long unsettledBase = SETTLED;
 
-    // Thread
+    // Pipeline thread
     private final ArrayDeque<WaitingTask> waiting = new ArrayDeque<>();
 
     private enum State {
@@ -71,7 +71,7 @@ final class SegmentPipeline {
 
     private record WaitingTask(long position, Runnable task) {}
 
-    /** @param log as recovery has left it, which is synced */
+    /** @param log the recovered log, which is synced */
     SegmentPipeline(Disk disk, JournalConfig config, RecoveredLog log, Scheduling scheduling) {
         this.disk = disk;
         this.scheduling = scheduling;
@@ -95,7 +95,7 @@ final class SegmentPipeline {
         }
     }
 
-    /** Without a thread: does one step; whether another is due at once. */
+    /** Unthreaded mode: performs one step, and returns whether another is due immediately. */
     boolean poll() {
         Runnable task = tasks.poll();
         if (task != null) {
@@ -108,22 +108,22 @@ final class SegmentPipeline {
         return reserve.isFull();
     }
 
-    /** Whether so much can be written besides another segment. */
+    /** Whether the disk has space for this many bytes plus another segment. */
     boolean hasRoomFor(long length) {
         return reserve.hasRoomFor(length);
     }
 
-    /** How many of the files that are ready to become segments were one before. */
+    /** The number of spare files that are recycled segments. */
     int recycledSpareCount() {
         return pool.recycledCount();
     }
 
-    /** How many files are ready to become segments. */
+    /** The number of spare files. */
     int spareCount() {
         return pool.count();
     }
 
-    /** 0 if the disk does not say. */
+    /** Returns 0 if the file system cannot be queried. */
     long usableSpace() {
         try {
             return disk.usableSpace();
@@ -147,15 +147,15 @@ final class SegmentPipeline {
         return syncedPosition;
     }
 
-    /** The position before which all groups have been synced: recovery finds these whatever happens. */
+    /** The position before which all groups are synced, so that recovery is guaranteed to find them. */
     long syncedGroupsPosition() {
         return syncedGroupsPosition;
     }
 
     /**
-     * Writer: the log has been synced up to a position.
+     * Writer thread: the log has been synced up to a position.
      *
-     * @param groupsPosition the last one known up to there that lies between two groups
+     * @param groupsPosition the last known group boundary at or before it
      */
     void onSynced(long position, long groupsPosition) {
         advanceSynced(position, groupsPosition);
@@ -177,14 +177,14 @@ final class SegmentPipeline {
         syncedGroupsPosition = Math.max(syncedGroupsPosition, groupsPosition);
     }
 
-    /** Writer: a batch has been written. */
+    /** Writer thread: a batch has been written. */
     void onBatch(long length, long nowNs) {
         if (length >= BIG_BATCH_LENGTH) {
             busyAtNs = nowNs;
         }
     }
 
-    /** Thread: has the writer sync the log up to a position, once the owner has flushed that, at whatever level. */
+    /** Pipeline thread: makes the writer sync the log up to a position once the owner has flushed it, at any level. */
     void requestSync(long position) {
         if (position > requestedPosition) {
             requestedPosition = position;
@@ -192,12 +192,12 @@ final class SegmentPipeline {
         }
     }
 
-    /** Up to where a sync is wanted, perhaps beyond what has been flushed. */
+    /** The position up to which an fsync is requested; may be beyond what has been flushed. */
     long requestedPosition() {
         return requestedPosition;
     }
 
-    /** Owner: has segments dropped, each once all before its target has been synced. */
+    /** Owner thread: queues segments to be dropped, each once the log is synced up to its target. */
     void drop(List<SegmentDrops.Dropped> segments) {
         hasWaiting = true;
         tasks.add(() -> segments.forEach(drops::add));
@@ -209,7 +209,7 @@ final class SegmentPipeline {
         return () -> release.getAsBoolean() && state == State.RUNNING;
     }
 
-    /** Owner: a checkpoint begins, which is stopped if this thread ends first. */
+    /** Owner thread: registers a new checkpoint, which is aborted if the pipeline stops first. */
     void begin(CheckpointTask newCheckpoint) {
         checkpoint = newCheckpoint;
         if (hasEnded) {
@@ -221,7 +221,7 @@ final class SegmentPipeline {
         tasks.add(task);
     }
 
-    /** Thread: has all before a position synced, and runs something then. */
+    /** Pipeline thread: requests an fsync up to a position, and runs a task after it. */
     void whenSynced(long position, Runnable task) {
         hasWaiting = true;
         waiting.add(new WaitingTask(position, task));
@@ -282,7 +282,7 @@ final class SegmentPipeline {
         return Math.min(dropAgainNs, Math.min(prepareAgainNs, fillAgainNs));
     }
 
-    /** Whether the disk should be left to others. */
+    /** Whether background work should yield the disk. */
     private boolean isBusy() {
         return next.urgent() == null && scheduling.nanoTime() - busyAtNs < BUSY_NS;
     }
@@ -310,16 +310,14 @@ final class SegmentPipeline {
         return againNs;
     }
 
-    /** Writer: begins the next segment. Its header is written, and durable once the file is forced. */
+    /** Writer thread: starts the next segment. Its header is written, and is durable once the file is synced. */
     DiskFile begin(SegmentHeader header) throws IOException {
         DiskFile file = next.begin(header, scheduling.isThreaded() ? null : this::poll);
         unsettledBase = header.basePosition();
         return file;
     }
 
-    /**
-     * Writer: has this thread force the header of the newest segment, since what is written behind it needs no sync.
-     */
+    /** Writer thread: delegates the fsync of the newest segment's header, because the records after it need none. */
     void settle(DiskFile file) {
         syncs.addHeader(file);
         tasks.addFirst(this::settleNewest);
@@ -329,8 +327,8 @@ final class SegmentPipeline {
     }
 
     /**
-     * Thread: forces the header of the newest segment, early, while there is little else in the file. Only then can the
-     * next segment be prepared, which follows at once, before the writer needs it.
+     * Pipeline thread: syncs the newest segment's header early, while the file holds little else. Only then can the
+     * next segment be prepared, which follows immediately, before the writer needs it.
      */
     private void settleNewest() {
         syncs.syncHeader(this::onHeaderSynced, next::refuse);
@@ -342,10 +340,10 @@ final class SegmentPipeline {
     }
 
     /**
-     * Syncs and closes a finished segment in the background, or closes it if this fails.
+     * Syncs and closes a finished segment in the background. Closes it if this call fails.
      *
-     * @param endPosition where its records end
-     * @param groupsPosition as for {@link #onSynced}
+     * @param endPosition the end of its records
+     * @param groupsPosition see {@link #onSynced}
      */
     void retire(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         syncs.addFinished(file, endPosition, groupsPosition);
@@ -356,31 +354,31 @@ final class SegmentPipeline {
     }
 
     /**
-     * Thread: syncs the oldest finished segment, whichever segment this task was added for. Tasks go to the front of
-     * the line, so that of a newer segment may run first; the synced position must not pass one that has not been
-     * synced.
+     * Pipeline thread: syncs the oldest finished segment, whichever segment this task was added for. Tasks are added at
+     * the front of the queue, so a newer segment's task may run first, and the synced position must not pass an
+     * unsynced segment.
      */
     private void syncOldest() {
         settleNewest();
         syncs.syncOldest(this::advanceSynced);
     }
 
-    /** Whether something is being synced that a sync of the newest segment has to wait for. */
+    /** Whether a background fsync is pending that an fsync of the newest segment must wait for. */
     boolean isRetiring() {
         return syncs.isPending();
     }
 
-    /** Waits until what was retired has been synced, and what was to be settled. */
+    /** Waits for the background fsyncs of finished segments and of the newest header. */
     void awaitRetired() throws IOException {
         syncs.awaitAll();
     }
 
-    /** Does what may still be done, and waits for the thread to end. Spares stay for the next start. */
+    /** Completes the remaining tasks and waits for the thread to stop. Spares are kept for the next startup. */
     void close() {
         end(State.CLOSING);
     }
 
-    /** Leaves everything as it is, since the log has failed, and waits for the thread to end. */
+    /** Stops without further changes, because the log has failed, and waits for the thread. */
     void abort() {
         end(State.ABORTING);
     }
@@ -396,7 +394,7 @@ final class SegmentPipeline {
             try {
                 thread.join();
             } catch (InterruptedException e) {
-                // Its files are the next owner's as soon as this returns.
+                // Keep waiting: another owner may use the files as soon as this returns.
                 wasInterrupted = true;
             }
         }

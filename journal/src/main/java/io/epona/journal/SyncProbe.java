@@ -10,7 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures how long a sync takes, and says so if that shows, or the level means, that a power loss would cost messages. */
+/**
+ * Measures fsync latency, and warns if the result or the durability level means that a power loss would lose messages.
+ */
 public final class SyncProbe {
     /** Deleted at once, or at the next start. */
     static final String FILE = "probe.tmp";
@@ -19,7 +21,7 @@ public final class SyncProbe {
     private static final int SYNC_COUNT = 9;
     private static final int WRITE_LENGTH = 4096;
     private static final long LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** No disk, and no battery behind a bus, is as quick as this. */
+    /** No disk or battery-backed controller is this fast. */
     private static final long TOO_QUICK_NS = TimeUnit.MICROSECONDS.toNanos(15);
 
     private static final Set<String> MEMORY_TYPES = Set.of("tmpfs", "ramfs");
@@ -31,9 +33,9 @@ public final class SyncProbe {
     }
 
     /**
-     * Writes and syncs a small file several times over, on a slow disk fewer times.
+     * Writes and syncs a small file several times, fewer on a slow disk.
      *
-     * @return the median in nanoseconds; 0 if the disk did not take the file
+     * @return the median in nanoseconds; 0 if the file could not be written
      */
     long run(DurabilityLevel level) {
         try {
@@ -51,19 +53,19 @@ public final class SyncProbe {
         }
     }
 
-    /** What to be afraid of, or null. */
+    /** The durability warning for these conditions, or null. */
     public static String warning(DurabilityLevel level, long latencyNs, String fileSystemType) {
         if (level == DurabilityLevel.OS) {
-            return "a power loss may take confirmed messages";
+            return "a power loss may lose confirmed messages";
         }
         boolean isInMemory = latencyNs < TOO_QUICK_NS || MEMORY_TYPES.contains(fileSystemType);
         return isInMemory ? "syncs do not reach a disk" : null;
     }
 
     /**
-     * Writes and syncs a small file several times over, and deletes it.
+     * Writes and syncs a small file several times, and deletes it.
      *
-     * @param name of the file, which is not there yet
+     * @param name the name of a file that does not exist yet
      * @return the median in nanoseconds
      */
     public static long measure(Disk disk, String name) throws IOException {
@@ -71,7 +73,7 @@ public final class SyncProbe {
         int count = 0;
         try (DiskFile file = disk.open(name)) {
             ByteBuffer bytes = ByteBuffer.allocateDirect(WRITE_LENGTH);
-            // The first one allocates the space, which is another matter.
+            // The first write allocates space, so it is not measured.
             file.write(0, bytes);
             file.force();
             long beginNs = System.nanoTime();

@@ -6,9 +6,8 @@ import io.epona.journal.segment.SegmentHeader;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A journal that keeps nothing, for a broker that lives in memory alone. Positions advance as elsewhere, and all complete
- * groups are durable, such as they are, when {@link #flush} returns: the listener is called by it, on the owner's
- * thread.
+ * A journal that stores nothing, for an in-memory broker. Positions advance as usual, and all complete groups count as
+ * durable when {@link #flush} returns, which calls the listener on the owner's thread.
  */
 public final class VolatileJournal implements Journal {
     private final DurabilityListener listener;
@@ -20,7 +19,7 @@ public final class VolatileJournal implements Journal {
     private int claimedLength;
     private boolean isClosed;
 
-    /** A journal that tells the listener whenever it is flushed with something new. */
+    /** The listener is notified by every flush that has new records. */
     public VolatileJournal(DurabilityListener listener) {
         this.listener = listener;
     }
@@ -66,7 +65,7 @@ public final class VolatileJournal implements Journal {
         return position;
     }
 
-    /** Whatever the level: there is no disk. */
+    /** Ignores the level: there is no disk. */
     @Override
     public void flush(DurabilityLevel level) {
         if (durablePosition != completePosition) {
@@ -96,7 +95,7 @@ public final class VolatileJournal implements Journal {
         return durablePosition;
     }
 
-    /** Never: nothing waits for anything. */
+    /** Always false: there is no disk to wait for. */
     @Override
     public boolean isSaturated() {
         return false;
@@ -130,7 +129,7 @@ public final class VolatileJournal implements Journal {
         return 0;
     }
 
-    /** As long as a record may be: there are no segments. */
+    /** The maximum record size: there are no segments. */
     @Override
     public int segmentLength() {
         return RecordFormat.MAX_BODY_LENGTH;
@@ -164,7 +163,7 @@ public final class VolatileJournal implements Journal {
         // Every record was dropped when it was appended.
     }
 
-    /** A walk that ends where it starts. */
+    /** Returns an empty cursor. */
     @Override
     public JournalCursor cursor(long position, long limit) {
         return new JournalCursor() {
@@ -197,7 +196,7 @@ public final class VolatileJournal implements Journal {
         return "directory=none usableSpace=" + Long.MAX_VALUE + " required=0";
     }
 
-    /** A checkpoint that goes nowhere. */
+    /** Returns a writer that discards the checkpoint. */
     @Override
     public CheckpointWriter beginCheckpoint() {
         return new NoCheckpoint();

@@ -1,6 +1,6 @@
 /**
- * An append-only log of opaque records: it knows bytes, not messages. {@link io.epona.journal.SegmentJournal#open} is the
- * way in; its owner thread appends and reads, a writer thread of its own writes and syncs. The format is described in
- * docs/journal-format.md.
+ * An append-only log of opaque records, with no knowledge of messages. Start with {@link
+ * io.epona.journal.SegmentJournal#open}. The owner thread appends and reads; a dedicated writer thread writes and
+ * syncs. The format is described in docs/journal-format.md.
  */
 package io.epona.journal;

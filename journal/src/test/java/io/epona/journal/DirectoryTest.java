@@ -106,7 +106,7 @@ class DirectoryTest {
 
         JournalOpenException e = assertThrows(JournalOpenException.class, () -> TestJournal.open(config().build()));
 
-        assertEquals("journal is no directory: directory=" + file, e.getMessage());
+        assertEquals("journal path is not a directory: directory=" + file, e.getMessage());
     }
 
     @Test

@@ -112,7 +112,7 @@ class LevelTest {
         assertNull(SyncProbe.warning(DurabilityLevel.FSYNC, 15_000, "ext4"));
         assertEquals("syncs do not reach a disk", SyncProbe.warning(DurabilityLevel.FSYNC, 14_999, "ext4"));
         assertEquals("syncs do not reach a disk", SyncProbe.warning(DurabilityLevel.FSYNC, 90_000, "tmpfs"));
-        assertEquals("a power loss may take confirmed messages", SyncProbe.warning(DurabilityLevel.OS, 90_000, "ext4"));
+        assertEquals("a power loss may lose confirmed messages", SyncProbe.warning(DurabilityLevel.OS, 90_000, "ext4"));
     }
 
     @Test

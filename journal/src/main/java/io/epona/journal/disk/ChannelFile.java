@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** A file behind a {@link FileChannel}. Interrupting a thread in one of its methods closes it. */
+/** A file backed by a {@link FileChannel}. Interrupting a thread in one of its methods closes it. */
 final class ChannelFile implements DiskFile {
     private final FileChannel channel;
 

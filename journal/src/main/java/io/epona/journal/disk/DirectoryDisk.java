@@ -9,12 +9,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory of the file system. */
+/** A {@link Disk} backed by a directory of the file system. */
 public final class DirectoryDisk implements Disk {
     private final Path directory;
     private final DirectoryEntries entries = new DirectoryEntries();
 
-    /** A directory that exists. */
+    /** The directory must exist. */
     public DirectoryDisk(Path directory) {
         this.directory = directory;
     }

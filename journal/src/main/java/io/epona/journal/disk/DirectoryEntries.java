@@ -12,14 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What directories say of their files, made to outlive a loss of power.
+ * Directory operations that survive a power loss.
  *
- * <p>To force a file is half of it. That the file is there, and under which name, is written in its directory, and that the
- * directory is there in the one above: each has to be synced as well, and the content of a file before its name is given to
- * it. Whatever Epona makes, renames or replaces for good therefore goes through here; what a start can do without, such as
- * locks and drafts, need not.
+ * <p>Syncing a file is not enough. Its name is stored in its directory, and the directory's name in the parent, so each
+ * must be synced too, and a file's content must be synced before it is renamed into place. Every file that Epona
+ * permanently creates, renames or replaces therefore goes through this class; locks and temporary files need not.
  *
- * <p>Thread-safe. Every method blocks until the disk has done its part; what has returned survives.
+ * <p>Thread-safe. Every method blocks until its change is durable.
  */
 public final class DirectoryEntries {
     private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryEntries.class);
@@ -32,7 +31,7 @@ public final class DirectoryEntries {
         void sync(Path directory) throws IOException;
     }
 
-    /** Those of the file system. */
+    /** Operates on the real file system. */
     public DirectoryEntries() {
         this(DirectoryEntries::force);
     }
@@ -50,14 +49,14 @@ public final class DirectoryEntries {
         }
     }
 
-    /** Makes all that has happened to the entries of a directory survive. */
+    /** Makes all changes to a directory's entries durable. */
     public void sync(Path directory) throws IOException {
         sync.sync(directory);
     }
 
     /**
-     * Makes a directory, and those above it that are missing. One that is there may have been made a moment ago, by a start
-     * that was killed or by a script: so the whole way to it is synced, as far as this process may read what it did not make.
+     * Creates a directory and any missing parents. An existing one may have just been created by a killed process or a
+     * script, so the whole path is synced, as far as this process can read the directories that it did not create.
      */
     public void create(Path directory) throws IOException {
         Path existing = directory.toAbsolutePath();
@@ -73,13 +72,13 @@ public final class DirectoryEntries {
                 if (at.startsWith(found)) {
                     throw e;
                 }
-                LOGGER.info("directory of others cannot be synced: directory={} cause={}", at, e.toString());
+                LOGGER.info("cannot sync a parent directory: directory={} cause={}", at, e.toString());
                 return;
             }
         }
     }
 
-    /** Makes a directory survive with all that is in it. */
+    /** Makes a directory and all its content durable. */
     public void syncAll(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path each : all.toList()) {
@@ -98,14 +97,14 @@ public final class DirectoryEntries {
         }
     }
 
-    /** Gives a finished file the name of another one, which it replaces: a crash leaves the old content or the new. */
+    /** Atomically replaces a file with a finished one: a crash leaves either the old or the new content. */
     public void replace(Path draft, Path target) throws IOException {
         forceFile(draft);
         Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync.sync(target.toAbsolutePath().getParent());
     }
 
-    /** Gives a directory, whose files are durable, another name in the directory above it. */
+    /** Durably renames a directory, whose files are already durable, within its parent. */
     public void rename(Path from, Path to) throws IOException {
         sync.sync(from);
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);

@@ -13,12 +13,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 
 /**
- * Holds a directory for one owner among all processes, until it is closed or the process ends. Any thread.
+ * Locks a directory for one owner among all processes, until it is closed or the process exits. Any thread.
  *
- * <p>The lock is a lock of the operating system on a file of its own; the owner's pid is in another file, for people and
- * messages. POSIX drops a process's locks on a file when the process closes <em>any</em> descriptor of that file, so a
- * second attempt within the process must not so much as open the locked file: attempts are told apart before, by an entry
- * in the system properties, which all class loaders of a JVM share.
+ * <p>It is an operating system lock on a dedicated file; the owner's pid is in a second file, for diagnostics. POSIX
+ * drops a process's locks on a file when the process closes <em>any</em> descriptor of that file, so a second attempt
+ * in the same process must not even open it. Such attempts are detected first through a system property, which all
+ * class loaders of a JVM share.
  */
 public final class DirectoryLock implements Closeable {
     private static final String LOCK_FILE = "journal.lock";

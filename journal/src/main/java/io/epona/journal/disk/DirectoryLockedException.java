@@ -2,7 +2,7 @@ package io.epona.journal.disk;
 
 import java.nio.file.Path;
 
-/** A directory is held by another owner, in this process or another. */
+/** Thrown when another owner, in this process or another, has locked a directory. */
 public final class DirectoryLockedException extends Exception {
     private static final long serialVersionUID = 1;
 

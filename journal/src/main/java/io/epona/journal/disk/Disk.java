@@ -18,22 +18,22 @@ public interface Disk {
     /** Opens a file that exists for reading. */
     DiskFile openToRead(String name) throws IOException;
 
-    /** Renames a file at once, replacing the target if it exists. */
+    /** Atomically renames a file, replacing the target if it exists. */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file that exists. */
     void delete(String name) throws IOException;
 
-    /** Makes the creating, renaming and deleting so far survive a crash. */
+    /** Makes all creations, renames and deletions so far durable. */
     void sync() throws IOException;
 
     /** Bytes that may still be written, as far as the file system knows. */
     long usableSpace() throws IOException;
 
-    /** What kind of file system this is, as the operating system calls it. */
+    /** The file system type, as the operating system names it. */
     String type() throws IOException;
 
-    /** Where this is, for messages. */
+    /** The location, for log and error messages. */
     @Override
     String toString();
 }

@@ -4,7 +4,7 @@ import io.epona.buffer.NioBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Completes records just before they are written: what batches say, and all checksums. Used by the writer alone. */
+/** Fills in the synced position of batch records, and all checksums, just before records are written. Writer only. */
 public final class BatchSealer {
     private final RecordChecksum checksum;
     private final ByteBuffer claim =
@@ -36,7 +36,7 @@ public final class BatchSealer {
         assert offset == end : "records end elsewhere than published: offset=" + offset + " end=" + end;
     }
 
-    /** A batch that claims all before its own position as synced; valid until the next call. */
+    /** Builds a batch record that declares everything before its own position synced. Valid until the next call. */
     public ByteBuffer sealClaim(long position, long timestampMs) {
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(claim.duplicate());

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Blocks of segment files, so that reading on costs one system call a block. A block has a few places that it can be in;
- * of those, the one not used for longest gives way. Used by the owner alone; allocates each block once.
+ * A set-associative LRU cache of segment file blocks, so that sequential reads cost one system call per block. Owner
+ * thread only; allocates each block once.
  */
 public final class BlockCache {
     public static final int BLOCK_LENGTH = 64 * 1024;
@@ -26,7 +26,7 @@ public final class BlockCache {
     }
 
     /**
-     * The block of a segment that holds a position, with all that is durable of it.
+     * The block that contains a position, with all of its durable bytes loaded.
      *
      * @param durablePosition greater than the position
      */
@@ -65,7 +65,7 @@ public final class BlockCache {
         block.bytes.clear().limit((int) (end - start));
         int length = catalog.read(segment, start - catalog.base(segment), block.bytes);
         block.start = start;
-        // What lies beyond may be on its way to the file just now.
+        // Bytes beyond the durable position may still be being written.
         block.limit = Math.min(start + length, durablePosition);
     }
 
@@ -81,7 +81,7 @@ public final class BlockCache {
             view.wrap(bytes.duplicate());
         }
 
-        /** Its position and limit mean nothing. */
+        /** The buffer's position and limit are unspecified. */
         public ByteBuffer bytes() {
             return bytes;
         }

@@ -12,11 +12,11 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** How a checkpoint lies in its file: a header, blocks at multiples of 8, and an end that counts them. */
+/** The layout of a checkpoint file: a header, blocks aligned to 8 bytes, and a trailer that counts them. */
 public final class CheckpointFormat {
     public static final String FILE = "checkpoint.epc";
 
-    /** The next checkpoint in the making; one that a crash leaves behind is deleted. */
+    /** The checkpoint being written. Recovery deletes one that a crash left behind. */
     public static final String TEMPORARY_FILE = "checkpoint.tmp";
 
     public static final int HEADER_LENGTH =
@@ -43,7 +43,7 @@ public final class CheckpointFormat {
         return BLOCK_HEADER_LENGTH + length + ALIGNMENT - 1 & -ALIGNMENT;
     }
 
-    /** What the first bytes of a checkpoint say. */
+    /** The header of a checkpoint file. */
     public record Header(long journalId, long startPosition, long endPosition, long createdMs) {
         public ByteBuffer encode() {
             byte[] bytes = new byte[HEADER_LENGTH];
@@ -61,7 +61,7 @@ public final class CheckpointFormat {
             return ByteBuffer.wrap(bytes);
         }
 
-        /** @return null if the bytes are no undamaged header of a known version */
+        /** @return null unless the bytes are an intact header of a known version */
         public static Header decode(byte[] bytes) {
             NioBuffer buffer = new NioBuffer();
             buffer.wrap(bytes);
@@ -89,8 +89,8 @@ public final class CheckpointFormat {
     }
 
     /**
-     * The checksum of a block: with what it belongs to and which it is, so that no block of another checkpoint, and none
-     * out of order, can be taken for it. Not thread-safe.
+     * The checksum of a block. It covers the checkpoint's identity and the block's index, so that a block of another
+     * checkpoint, or one out of order, is rejected. Not thread-safe.
      */
     public static final class BlockChecksum {
         private final CRC32C crc = new CRC32C();

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A stretch of a file in memory that moves forward as it is read. What lies beyond the end of the file is zeros. */
+/** A sliding in-memory window over a file. Bytes beyond the end of the file read as zeros. */
 public final class FileWindow {
     private static final int INITIAL_CAPACITY = 256 * 1024;
     private static final int MAX_GROWTH = 1024 * 1024;
 
-    /** Compared at once, which the processor does much faster than word by word. */
+    /** This many bytes are compared in one vectorized call, which is much faster than word by word. */
     private static final int ZEROS_LENGTH = 4096;
 
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
@@ -64,7 +64,7 @@ public final class FileWindow {
         end = offset + bytes.capacity();
     }
 
-    /** The offset of the last of the words of zeros that begin at an offset, as far as is known at once. */
+    /** The offset of the last zero word in the run that starts at an offset, as far as one comparison reaches. */
     public long lastZero(long offset) {
         int from = (int) (offset - start);
         int length = Math.min(ZEROS_LENGTH, bytes.capacity() - from);

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * The buffers of the end of the log, oldest to newest: those that wait for the disk, and as many older ones as the budget
- * allows, to be read from memory. Used by the owner alone; allocates only while it grows.
+ * The in-memory buffers at the tail of the log, oldest to newest: those not yet durable, and as many older ones as the
+ * budget allows, for fast reads. Owner thread only; allocates only while it grows.
  */
 public final class HotTail {
     private final int bufferLength;
@@ -13,7 +13,10 @@ public final class HotTail {
     private final int spareLimit;
     private final ArrayDeque<WriteBuffer> spares = new ArrayDeque<>();
 
-    /** Those that have left since the last batch ended: the owner may be copying a record from one to the end of the log. */
+    /**
+     * Buffers evicted during this batch. They are not reused yet: the owner may be copying a record from one to the end
+     * of the log.
+     */
     private final ArrayDeque<WriteBuffer> retired = new ArrayDeque<>();
 
     private WriteBuffer[] ring = new WriteBuffer[16];
@@ -69,7 +72,7 @@ public final class HotTail {
     private void evict(int lengthToAdd, long durablePosition) {
         while (count > 1 && retainedLength + lengthToAdd > budget) {
             WriteBuffer buffer = ring[oldest];
-            // Strictly greater: only then has the writer written from a later buffer, and let go of this one.
+            // The durable position must be strictly greater: only then has the writer moved on to a later buffer.
             if (durablePosition <= buffer.endPosition()) {
                 return;
             }
@@ -83,7 +86,7 @@ public final class HotTail {
         }
     }
 
-    /** Ends a batch: nobody looks any more at what was read before. */
+    /** Ends a batch, after which earlier reads are invalid and evicted buffers can be reused. */
     public void endBatch() {
         for (WriteBuffer buffer = retired.poll(); buffer != null; buffer = retired.poll()) {
             if (spares.size() < spareLimit) {

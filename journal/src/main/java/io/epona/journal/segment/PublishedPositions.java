@@ -1,8 +1,8 @@
 package io.epona.journal.segment;
 
 /**
- * The places between two groups up to which the owner has handed the log over, so that the writer can stop at one of them.
- * The owner adds, one other thread at a time takes. Remembers so many of those not taken, and always the last.
+ * The group boundaries that the owner has published, at which the writer may end a batch. The owner adds, and one other
+ * thread at a time takes. Keeps a bounded number of pending positions, and always the last one.
  */
 public final class PublishedPositions {
     private static final int CAPACITY = 1024;
@@ -16,7 +16,7 @@ public final class PublishedPositions {
         last = start;
     }
 
-    /** Owner. */
+    /** Owner thread only. */
     public void add(long position) {
         long at = tail;
         if (at - head < CAPACITY) {
@@ -32,12 +32,12 @@ public final class PublishedPositions {
     }
 
     /**
-     * Takes the last one up to a limit or, if all are beyond it, the first.
+     * Takes the last position up to a limit or, if all are beyond it, the first.
      *
-     * @param done those up to this position are passed over
+     * @param done positions up to this one are skipped
      */
     public long take(long done, long limit) {
-        // First, so that what is added meanwhile comes next time, and in order.
+        // Read first, so that positions added meanwhile are taken next time, in order.
         long newest = last;
         long end = tail;
         long at = head;

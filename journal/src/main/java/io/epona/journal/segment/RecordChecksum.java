@@ -5,11 +5,12 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * The checksum of a record: CRC-32C over the journal's id, the record's position, and all of the record but the checksum.
+ * The checksum of a record: CRC-32C over the journal id, the record's position, and the whole record except the
+ * checksum.
  *
- * <p>With the position in it, bytes of a record that are found anywhere else (copied, or left over from an earlier use of
- * the space) are no record there; with the id, neither are those of another journal, so that a body that holds a copy of
- * a journal cannot be taken for part of this one. Not thread-safe.
+ * <p>Including the position invalidates a record's bytes anywhere else, whether copied or left over in a recycled file.
+ * Including the id invalidates records of another journal, so that a body that contains a copy of a journal cannot be
+ * mistaken for part of this one. Not thread-safe.
  */
 public final class RecordChecksum {
     private final CRC32C crc = new CRC32C();

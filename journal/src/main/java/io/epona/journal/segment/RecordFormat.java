@@ -6,20 +6,20 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Where the fields of a record are. They are read and written at the offsets of the generated codecs, not through them:
- * this is the one place where a flyweight would be pointed for every record.
+ * The layout of a record. Fields are accessed at the generated codecs' offsets rather than through the codecs, to avoid
+ * wrapping a flyweight for every record.
  */
 public final class RecordFormat {
     public static final int HEADER_LENGTH = RecordHeaderEncoder.BLOCK_LENGTH;
 
-    /** A record with a batch as its body: what it says is where recovery looks for damage. */
+    /** The type of a batch record, whose synced position lets recovery distinguish damage from a torn tail. */
     public static final short TYPE_BATCH = -1;
 
     public static final int BATCH_LENGTH = HEADER_LENGTH + BatchEncoder.BLOCK_LENGTH;
     public static final int MAX_TYPE = Short.MAX_VALUE;
     public static final int MAX_VERSION = 0xFFFF;
 
-    /** A limit on bodies that holds whatever the length of segments. */
+    /** The maximum body size, regardless of the segment size. */
     public static final int MAX_BODY_LENGTH = 32 * 1024 * 1024;
 
     public static final int CRC_OFFSET = RecordHeaderEncoder.crcEncodingOffset();
@@ -43,7 +43,7 @@ public final class RecordFormat {
 
     /** Writes a header without its checksum and flags, and zeros into the padding. */
     public static void start(MutableDirectBuffer buffer, int offset, int type, int version, int bodyLength) {
-        // The last word first: it is padding in part, and the body comes over the rest.
+        // Zero the last word first: part of it is padding, and the body overwrites the rest.
         buffer.putLong(offset + recordLength(bodyLength) - ALIGNMENT, 0);
         buffer.putInt(offset + LENGTH_OFFSET, bodyLength);
         buffer.putShort(offset + TYPE_OFFSET, (short) type);
@@ -76,7 +76,9 @@ public final class RecordFormat {
         return buffer.getLong(offset + TIMESTAMP_OFFSET);
     }
 
-    /** Whether the parts of a header that hardly vary are as in every record: what else they may be says its checksum. */
+    /**
+     * Whether the type, flags and reserved field of a header have legal values. Only the checksum can verify the rest.
+     */
     public static boolean isPlausible(DirectBuffer buffer, int offset) {
         short type = type(buffer, offset);
         int flags = buffer.getShort(offset + FLAGS_OFFSET);

@@ -4,14 +4,14 @@ import io.epona.journal.disk.DiskFile;
 import java.util.List;
 
 /**
- * A log as recovery leaves it: healed, synced, ready to be continued.
+ * A log after recovery: truncated to its last complete group, synced, and ready for appends.
  *
  * @param segments oldest to newest, at least one
- * @param file the newest segment, open to be written
- * @param endPosition where the log goes on, in the newest segment
- * @param endsWithClaim whether the log was closed in good order and nothing has been written since
+ * @param file the newest segment, open for writing
+ * @param endPosition where appending resumes, in the newest segment
+ * @param endsWithClaim whether the log was closed cleanly and nothing has been written since
  * @param spares files that may become segments
- * @param isWholeFileLeft whether {@link SegmentReserve#PREPARED_FILE} is there, as long as a segment
+ * @param isWholeFileLeft whether {@link SegmentReserve#PREPARED_FILE} exists and has the segment size
  */
 public record RecoveredLog(
         List<SegmentHeader> segments,

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segments of the log with what is retained in each and, for a bounded number of them, a file open to read. Used by the
- * owner alone. Indexes count from the oldest segment and change when it is dropped.
+ * The segments of the log with their reference counts, and a bounded cache of files open for reading. Owner thread
+ * only. Indexes count from the oldest segment and shift when it is dropped.
  */
 public final class SegmentCatalog implements Closeable {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentCatalog.class);
@@ -61,7 +61,7 @@ public final class SegmentCatalog implements Closeable {
 
     /** Index of the segment that a position lies in, or -1. */
     public int indexOf(long position) {
-        // Most of what is asked for is new or old.
+        // Most lookups are for the newest or the oldest segment.
         if (position >= segments[count - 1].base) {
             return position < segments[count - 1].end() ? count - 1 : -1;
         }
@@ -86,7 +86,7 @@ public final class SegmentCatalog implements Closeable {
         return segments[index].length;
     }
 
-    /** Where the segment starts that follows. */
+    /** The base position of the following segment. */
     public long end(int index) {
         return segments[index].end();
     }
@@ -100,7 +100,7 @@ public final class SegmentCatalog implements Closeable {
         return segments[index].createdMs;
     }
 
-    /** Where the records end; where the segment does if it is the newest. */
+    /** The end of the segment's records; for the newest segment, the end of the segment. */
     public long recordEnd(int index) {
         return segments[index].recordEnd;
     }
@@ -161,7 +161,7 @@ public final class SegmentCatalog implements Closeable {
         try {
             return file(index).file.read(offset, destination);
         } catch (ClosedChannelException e) {
-            // Someone interrupted the owner's thread, and so closed the file under it. The owner is not done with it.
+            // An interrupt of the owner's thread closed the channel. The owner still needs the file, so reopen it.
             boolean wasInterrupted = Thread.interrupted();
             close(slot(index));
             destination.position(start);
@@ -186,7 +186,7 @@ public final class SegmentCatalog implements Closeable {
         return file;
     }
 
-    /** Where the segment's file is or, if it is not open, the slot to use for it. */
+    /** The slot of the segment's open file or, if it is not open, the slot to use for it. */
     private int slot(int index) {
         int best = 0;
         for (int i = 0; i < OPEN_LIMIT; i++) {

@@ -13,20 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes segments out of the log, oldest first: keeps some to be written over and deletes the others. The directory is
- * synced after each, so that a crash leaves no gap between those that remain, and before anything in a kept one changes,
- * so that it never comes back as a segment. What the disk refuses is tried again later. Used by the pipeline's thread
- * alone, except for {@link #pin}.
+ * Removes dropped segments, oldest first, recycling some and deleting the others. The directory is synced after each
+ * removal, so that a crash leaves no gap in the log, and before a recycled file is modified, so that it never reappears
+ * as a segment. Failures are retried. Pipeline thread only, except for {@link #pin}.
  */
 public final class SegmentDrops {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDrops.class);
     private static final int ZEROS_LENGTH = 1024 * 1024;
-    /** A log that grows is synced for its own sake meanwhile, and a sync for nothing else holds its writer up. */
+    /**
+     * How long to wait before requesting an fsync: a growing log is synced anyway, and an extra fsync stalls the
+     * writer.
+     */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * So many wait rather than are deleted, which can take a disk as long as to write them: a log that grows fast will
-     * soon write over them.
+     * How many segments may wait instead of being deleted. Deleting can take as long as writing, and a fast-growing log
+     * will soon recycle them.
      */
     private static final int SURPLUS_LIMIT = 3;
 
@@ -37,7 +39,7 @@ public final class SegmentDrops {
     private final LongConsumer syncRequest;
     private final Scheduling scheduling;
     private final ArrayDeque<Dropped> waiting = new ArrayDeque<>();
-    /** The oldest of those that wait has lost its name, but a crash might still give it back. */
+    /** Whether the oldest waiting segment is renamed or deleted, but the directory is not synced yet. */
     private boolean isRenamed;
 
     private boolean isShortOfRoom;
@@ -48,7 +50,7 @@ public final class SegmentDrops {
     private int pinCount;
     private long dropCount;
 
-    /** @param syncRequest has the log synced up to a position */
+    /** @param syncRequest requests an fsync of the log up to a position */
     public SegmentDrops(
             Disk disk,
             int segmentLength,
@@ -73,11 +75,11 @@ public final class SegmentDrops {
     }
 
     /**
-     * Drops what may go by now.
+     * Removes the segments that are due.
      *
      * @param syncedPosition how far the log has been synced
-     * @param isUrgent whether all that may go has to go at once
-     * @return after how many nanoseconds to try again, or {@link SegmentReserve#NOTHING_TO_DO}
+     * @param isUrgent whether every eligible segment must be removed immediately
+     * @return the nanoseconds until the next attempt, or {@link SegmentReserve#NOTHING_TO_DO}
      */
     public long step(long syncedPosition, boolean isUrgent) {
         isShortOfRoom = isUrgent;
@@ -93,7 +95,7 @@ public final class SegmentDrops {
         return waiting.isEmpty() ? SegmentReserve.NOTHING_TO_DO : awaitSync(isUrgent);
     }
 
-    /** Recycles a segment that may go by now, if there is no recycled one left: that is quicker than a new file. */
+    /** Recycles an eligible segment if no recycled spare is left, which is faster than creating a file. */
     public void refill(long syncedPosition) {
         if (pool.recycledCount() == 0
                 && !waiting.isEmpty()
@@ -104,9 +106,9 @@ public final class SegmentDrops {
     }
 
     /**
-     * Drops nothing unless that is urgent. Any thread; blocks while a segment is being dropped.
+     * Suspends removals unless they are urgent. Any thread; blocks while a segment is being removed.
      *
-     * @return ends that, and tells whether nothing was dropped
+     * @return an action that releases the pin and returns whether nothing was removed
      */
     public synchronized BooleanSupplier pin() {
         pinCount++;
@@ -143,12 +145,12 @@ public final class SegmentDrops {
         return SegmentReserve.NOTHING_TO_DO;
     }
 
-    /** How long the oldest of those that wait may still do so. */
+    /** How much longer the oldest segment may wait. */
     private long patienceNs() {
         return waiting.peek().droppedAtNs + PATIENCE_NS - scheduling.nanoTime();
     }
 
-    /** Once a segment, however often it is tried again. */
+    /** Logs once per segment, however often it is retried. */
     private void warn(Dropped segment, IOException cause) {
         if (segment.base != warnedBase) {
             warnedBase = segment.base;
@@ -179,15 +181,14 @@ public final class SegmentDrops {
 
     private boolean isKept(Dropped segment) {
         boolean isWanted = pool.recycledCount() < spareSegments
-                // The room that deleting it would free may be taken by others before the reserve has it.
+                // If the file were deleted, another process might take the space before the reserve does.
                 || isShortOfRoom && pool.count() < SegmentReserve.COUNT;
         return segment.length == segmentLength && isWanted;
     }
 
     private void recycle(Dropped segment) throws IOException {
         try (DiskFile file = disk.open(spareName)) {
-            // The rest may be a hole, and a spare must not need space; nor is there anything left of an earlier use
-            // then.
+            // The rest may be sparse, and a spare must be fully allocated. This also erases data from an earlier use.
             clear(file, (int) (segment.recordEnd - segment.base), segment.length);
         } catch (IOException e) {
             LOGGER.warn("spare segment cannot be written: directory={} file={}", disk, spareName, e);
@@ -210,11 +211,11 @@ public final class SegmentDrops {
     }
 
     /**
-     * A segment that is to go.
+     * A segment to remove.
      *
-     * @param recordEnd where its records end
+     * @param recordEnd the end of its records
      * @param syncTarget how far the log must be synced first
-     * @param droppedAtNs when it was given up, by {@link Scheduling#nanoTime()}
+     * @param droppedAtNs when it was dropped, by {@link Scheduling#nanoTime()}
      */
     public record Dropped(long base, int length, long recordEnd, long syncTarget, long droppedAtNs) {}
 }

@@ -11,19 +11,19 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The first bytes of a segment. They are forced before the file gets its name, so no crash leaves a named segment without
- * them. A file is named before its segment begins, with a header that says so; that header is written over in place when
- * it does. A disk writes it whole or not at all, since it lies within one sector.
+ * The header of a segment. It is synced before the file gets its name, so no crash leaves a named segment without one.
+ * A file is named before its segment starts, with a header that marks it as not started and is later overwritten in
+ * place. That write is atomic because the header lies within one sector.
  *
  * @param journalId the same in all segments of a journal
- * @param basePosition position of the first byte of the file
- * @param previousEnd where the records of the previous segment end; the base position if there is none; {@link #NOT_BEGUN}
- *     while nobody knows
- * @param syncedPosition all before it was synced when the segment was begun; {@link #NOT_BEGUN} before
- * @param createdMs when the header was written, in milliseconds since 1970
- * @param segmentLength length of the file
- * @param formerBase base of the segment that the file was before, whose bytes may lie behind the records, or
- *     {@link #NO_FORMER}
+ * @param basePosition the position of the file's first byte
+ * @param previousEnd the end of the previous segment's records; the base position if there is none; {@link #NOT_BEGUN}
+ *     until the segment starts
+ * @param syncedPosition everything before it was synced when the segment started; {@link #NOT_BEGUN} until then
+ * @param createdMs when the header was written, in epoch milliseconds
+ * @param segmentLength the size of the file
+ * @param formerBase for a recycled file, the base of its previous segment, whose bytes may follow the records;
+ *     otherwise {@link #NO_FORMER}
  */
 public record SegmentHeader(
         long journalId,
@@ -38,13 +38,13 @@ public record SegmentHeader(
 
     public static final int LENGTH = 72;
 
-    /** Longer than any that is known; that of a later version may be anything up to here. */
+    /** The maximum header size of any format version, including future ones. */
     public static final int MAX_LENGTH = 4096;
 
-    /** The file was new: where nothing was written it holds zeros. */
+    /** The file is not recycled, so its unwritten part is zeros. */
     public static final long NO_FORMER = -1;
 
-    /** The file waits to become a segment: it is not part of the log. */
+    /** The file is prepared as the next segment and is not part of the log yet. */
     static final long NOT_BEGUN = -1;
 
     private static final long MAGIC = magic("EPONAJNL");
@@ -85,19 +85,19 @@ public record SegmentHeader(
         return basePosition + segmentLength;
     }
 
-    /** A header as it is written now, of a file that was new. */
+    /** Creates the header of a journal's first segment, in a new file. */
     public static SegmentHeader create(long journalId, long basePosition, long createdMs, int segmentLength) {
         return new SegmentHeader(
                 journalId, basePosition, basePosition, basePosition, createdMs, segmentLength, NO_FORMER);
     }
 
-    /** The header of the file that will be the next segment, until it is. */
+    /** Creates the provisional header for the file that will be the next segment. */
     public SegmentHeader next(long newCreatedMs, int newSegmentLength) {
         return new SegmentHeader(
                 journalId, nextBasePosition(), NOT_BEGUN, NOT_BEGUN, newCreatedMs, newSegmentLength, NO_FORMER);
     }
 
-    /** This with the base that the file had before. */
+    /** Returns a copy with the base position of the file's previous use. */
     public SegmentHeader of(long newFormerBase) {
         return new SegmentHeader(
                 journalId, basePosition, previousEnd, syncedPosition, createdMs, segmentLength, newFormerBase);
@@ -108,7 +108,7 @@ public record SegmentHeader(
         return previousEnd != NOT_BEGUN;
     }
 
-    /** Whether bytes of another segment may lie behind the records. */
+    /** Whether bytes of an earlier segment may follow the records. */
     public boolean isRecycled() {
         return formerBase != NO_FORMER;
     }
@@ -132,9 +132,9 @@ public record SegmentHeader(
     }
 
     /**
-     * Whether the bytes begin with a header of this or another version of the format, undamaged.
+     * Whether the bytes start with an intact header of any format version.
      *
-     * @param bytes {@link #MAX_LENGTH} of them, zeros behind the end of the file
+     * @param bytes {@link #MAX_LENGTH} bytes, padded with zeros after the end of the file
      */
     public static boolean isIntact(byte[] bytes) {
         NioBuffer buffer = new NioBuffer();

@@ -10,17 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@value #COUNT} spare segments ready, so that a disk that fills up can still take acknowledgements and what
- * reclaim copies; fills new files with zeros for that, a step at a time. The one that has been named as the next segment
- * counts as well: what matters is how many can be begun without room. Used by the pipeline's thread alone, except for
- * {@link #isFull()}.
+ * Keeps {@value #COUNT} preallocated spare segments, so that a full disk can still take acknowledgements and
+ * compaction's copies. New files are zero-filled in small steps. The file already named as the next segment counts as a
+ * spare, since what matters is how many segments can start without free space. Pipeline thread only, except for {@link
+ * #isFull()}.
  */
 public final class SegmentReserve {
     public static final int COUNT = 2;
 
     /**
-     * A spare in the making. One that a crash leaves behind is made one again if it is as long as it has to be, and
-     * needs no room; else it is deleted.
+     * The spare being filled. One left by a crash is reused if it has the full size and so needs no space; otherwise it
+     * is deleted.
      */
     public static final String PREPARED_FILE = "prepared.tmp";
 
@@ -32,8 +32,8 @@ public final class SegmentReserve {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReserve.class);
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /**
-     * When a segment begins, an old one is often dropped soon afterwards and becomes a spare. To write a file of zeros
-     * meanwhile, and to delete it as one too many, would only keep the log from the disk.
+     * How long to wait before filling a new spare. After a roll, an old segment is often dropped and recycled soon;
+     * zero-filling a file only to delete it as surplus would take disk time from the log.
      */
     private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -49,16 +49,16 @@ public final class SegmentReserve {
     private DiskFile filling;
     private int filledLength;
     private boolean isComplete;
-    /** When a spare was last found missing; at first nothing is waited for. */
+    /** When a spare was last found missing. Initially there is no delay. */
     private long incompleteAtNs;
 
-    /** There is a whole file that has to be filled again. */
+    /** Whether a full-size file exists that has to be zero-filled again. */
     private boolean isWholeFileLeft;
 
     private IOException lastFailure;
     private volatile boolean isFull;
 
-    /** @param isWholeFileLeft whether recovery has left {@link #PREPARED_FILE}, as long as a segment */
+    /** @param isWholeFileLeft whether recovery left a full-size {@link #PREPARED_FILE} */
     public SegmentReserve(
             Disk disk, int segmentLength, SparePool pool, boolean isWholeFileLeft, Scheduling scheduling) {
         this.scheduling = scheduling;
@@ -74,22 +74,22 @@ public final class SegmentReserve {
         return isFull;
     }
 
-    /** How much has to be usable for another segment. */
+    /** The free space required for another segment. */
     public long requiredSpace() {
         return segmentLength + segmentLength / MARGIN_FRACTION;
     }
 
-    /** Whether so many segments would find room. Any thread. */
+    /** Whether the disk has space for this many segments. Any thread. */
     public boolean hasRoom(int segments) {
         return hasRoomFor((long) (segments - 1) * segmentLength);
     }
 
-    /** Whether so much would find room, and another segment besides. Any thread. */
+    /** Whether the disk has space for this many bytes plus another segment. Any thread. */
     public boolean hasRoomFor(long length) {
         try {
             return disk.usableSpace() >= length + requiredSpace();
         } catch (IOException e) {
-            LOGGER.warn("usable space cannot be told: directory={}", disk, e);
+            LOGGER.warn("cannot determine free disk space: directory={}", disk, e);
             return true;
         }
     }
@@ -100,10 +100,10 @@ public final class SegmentReserve {
     }
 
     /**
-     * Does a bit of what is to be done.
+     * Performs one short step.
      *
-     * @param isDiskBusy whether to leave the disk to others if that can wait
-     * @return after how many nanoseconds to go on, or {@link #NOTHING_TO_DO}
+     * @param isDiskBusy whether to postpone work that can wait
+     * @return the nanoseconds until the next step, or {@link #NOTHING_TO_DO}
      */
     public long step(boolean isDiskBusy) {
         if (filling == null) {
@@ -128,14 +128,14 @@ public final class SegmentReserve {
                         e);
             }
             lastFailure = e;
-            // Anything else than a want of space is found out by the writer, when it needs the segment.
+            // Failures other than lack of space surface when the writer needs the segment.
             setFull(!hasRoom(1) || isOutOfSpace(e));
             discard();
             return RETRY_NS;
         }
     }
 
-    /** After how many nanoseconds to look again whether another spare has to be made; 0: it has to be. */
+    /** The nanoseconds until the next check for a missing spare; 0 if one must be created now. */
     private long untilNeeded() {
         boolean wasComplete = isComplete;
         int count = pool.count();
@@ -154,7 +154,7 @@ public final class SegmentReserve {
         return count == 0 ? 0 : Math.max(0, incompleteAtNs + PATIENCE_NS - scheduling.nanoTime());
     }
 
-    /** There are quotas and reserved blocks that the usable space does not tell of. */
+    /** The usable space does not reflect quotas and reserved blocks. */
     private static boolean isOutOfSpace(IOException e) {
         String message = String.valueOf(e.getMessage());
         return message.contains("No space left") || message.contains("quota exceeded");
@@ -171,7 +171,7 @@ public final class SegmentReserve {
         }
     }
 
-    /** Writes and forces zeros, so that no sync of what is written over them has to change metadata. */
+    /** Writes and syncs zeros, so that later fsyncs of the file need not update metadata. */
     private void fill() throws IOException {
         if (filling == null) {
             filling = disk.open(PREPARED_FILE);
@@ -183,7 +183,7 @@ public final class SegmentReserve {
             filling.write(filledLength, zeros.clear().limit(length));
             filledLength += length;
         }
-        // Bit by bit, so that a sync of the writer never stands behind a whole segment.
+        // Sync in small steps, so that the writer's fsync never queues behind a whole segment.
         filling.force();
         if (filledLength == segmentLength) {
             filling.close();
@@ -197,7 +197,7 @@ public final class SegmentReserve {
         }
     }
 
-    /** Leaves a whole file to the next start, since there may be no room for another then. */
+    /** Keeps a full-size file for the next startup, when there may be no space for a new one. */
     public void close() {
         if (isWholeFileLeft) {
             closeFile();
@@ -217,7 +217,7 @@ public final class SegmentReserve {
         }
     }
 
-    /** Gives up the file that is being filled. */
+    /** Deletes the file that is being filled. */
     private void discard() {
         closeFile();
         isWholeFileLeft = false;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Keeps what recovery takes out of a log: nothing is ever deleted to recover. */
+/** Preserves what recovery removes from a log in separate files; recovery never deletes data. */
 public final class SetAside {
     private static final String SUFFIX = ".set-aside";
     private static final int COPY_LENGTH = 1024 * 1024;

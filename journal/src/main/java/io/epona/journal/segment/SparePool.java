@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Whole files that wait to become segments: those that were one before, which are quickest to write to, and those that were
- * filled with zeros ahead of their use. Thread-safe; no method blocks.
+ * The fully allocated files that can become segments: recycled ones, which are fastest to write, and zero-filled ones.
+ * Thread-safe; no method blocks.
  */
 public final class SparePool {
     private static final Pattern FILE_NAME = Pattern.compile("spare-\\d{1,9}\\.tmp");
 
     private final ArrayDeque<Spare> recycled = new ArrayDeque<>();
     private final ArrayDeque<Spare> zeroed = new ArrayDeque<>();
-    /** The one that has the name of the next segment, and counts as one of them until that begins; or null. */
+    /** The spare that is already named as the next segment, or null. It counts as a spare until that segment starts. */
     private Spare named;
 
     private int lastNumber;
@@ -33,9 +33,9 @@ public final class SparePool {
     }
 
     /**
-     * The spares that an earlier process has left, if they fit.
+     * Finds the usable spares that an earlier process left.
      *
-     * @param journalId the spares of another journal are not taken
+     * @param journalId spares of another journal are ignored
      */
     public static List<Spare> find(Disk disk, int segmentLength, long journalId) throws IOException {
         List<Spare> found = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class SparePool {
         lastNumber = Math.max(lastNumber, spare.number());
     }
 
-    /** Takes a file of zeros out if there are more than so many in all; null if there are not, or none of zeros. */
+    /** Removes and returns a zero-filled spare if the pool exceeds a limit; null if it does not, or has none. */
     public synchronized Spare takeSurplus(int limit) {
         return count() > limit ? zeroed.poll() : null;
     }
@@ -73,7 +73,7 @@ public final class SparePool {
         return recycled.isEmpty() ? zeroed.poll() : recycled.poll();
     }
 
-    /** One that was taken has the name of the next segment; null: it has begun. */
+    /** Notes which spare is named as the next segment; null once that segment has started. */
     public synchronized void name(Spare spare) {
         named = spare;
     }
@@ -93,9 +93,9 @@ public final class SparePool {
     }
 
     /**
-     * A file of the length of a segment, all of it allocated on the disk.
+     * A fully allocated file of the segment size.
      *
-     * @param formerBase base of the segment that it was, or {@link SegmentHeader#NO_FORMER} if it holds nothing but zeros
+     * @param formerBase the base of its previous segment, or {@link SegmentHeader#NO_FORMER} if it holds only zeros
      */
     public record Spare(String name, long formerBase) {
         public boolean isRecycled() {

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A stretch of the log in memory, within one segment.
+ * A range of the log in memory, within one segment.
  *
- * <p>The owner appends at the end; the writer seals and writes what has been published to it, which the owner leaves alone
- * from then on. The two share no state but the bytes and {@link #next}: what the owner wrote to a buffer, its end
- * included, is visible to a writer that has seen its successor.
+ * <p>The owner appends at the end. The writer seals and writes what has been published, which the owner no longer
+ * modifies. They share only the bytes and {@link #next}: everything the owner wrote to a buffer, including its end, is
+ * visible to a writer that has seen its successor.
  */
 public final class WriteBuffer {
     private final ByteBuffer bytes;
@@ -27,7 +27,7 @@ public final class WriteBuffer {
         view.wrap(bytes.duplicate());
     }
 
-    /** Owner: makes the buffer an empty one of another stretch of the log. */
+    /** Owner thread: empties the buffer and assigns it to another range of the log. */
     void reset(long newSegmentBase, int newSegmentLength, long newSegmentCreatedMs, long newBasePosition) {
         segmentBase = newSegmentBase;
         segmentLength = newSegmentLength;
@@ -45,7 +45,7 @@ public final class WriteBuffer {
         return view.capacity() - used;
     }
 
-    /** Owner: adds what it wrote behind the end. */
+    /** Owner thread: extends the content by the bytes just written. */
     public void advance(int length) {
         used += length;
     }

@@ -1,5 +1,5 @@
 /**
- * What segments are made of and kept in: the formats of headers, records and checkpoints, the buffers behind the newest one,
- * and the files that wait to be the next. Only the journal uses it.
+ * The journal's internal building blocks: the formats of headers, records and checkpoints, the in-memory tail and read
+ * cache, and the preallocation and recycling of segment files.
  */
 package io.epona.journal.segment;

@@ -3,7 +3,7 @@ package io.epona.journal.timing;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How long something took: how many took up to which time. One thread at a time counts; any thread reads. */
+/** A latency histogram with fixed buckets. One thread at a time records; any thread reads. */
 public final class Durations {
     private static final long[] BOUNDS_NS = new long[] {
         50,
@@ -30,42 +30,42 @@ public final class Durations {
         }
     }
 
-    /** One for each bound, one for what took longer, and the sum of all times. */
+    /** One count per bucket, one for the overflow bucket, and the sum of all durations. */
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NS.length + 2);
 
-    /** It took so long. */
+    /** Records a duration. */
     public void add(long spentNs) {
         add(spentNs, 1);
     }
 
-    /** It took so long, so many times. */
+    /** Records a duration {@code count} times. */
     public void add(long spentNs, long count) {
         int at = 0;
         while (at < BOUNDS_NS.length && spentNs > BOUNDS_NS[at]) {
             at++;
         }
-        // There is one writer, so nothing is lost, and nobody need see it at once.
+        // With a single writer no update is lost, and readers need not see it immediately.
         counts.lazySet(at, counts.getPlain(at) + count);
         int sum = BOUNDS_NS.length + 1;
         counts.lazySet(sum, counts.getPlain(sum) + count * Math.max(0, spentNs));
     }
 
-    /** How many counts there are; the last one is of those that took longer than all bounds. */
+    /** The number of buckets, including the final overflow bucket. */
     public int size() {
         return BOUNDS_NS.length + 1;
     }
 
-    /** The longest time that a count is of; {@link Long#MAX_VALUE} for the last one. */
+    /** The inclusive upper bound of a bucket; {@link Long#MAX_VALUE} for the last one. */
     public long boundNs(int index) {
         return index == BOUNDS_NS.length ? Long.MAX_VALUE : BOUNDS_NS[index];
     }
 
-    /** How many took that long, and longer than the bound before. */
+    /** The count of a bucket, not cumulative. */
     public long count(int index) {
         return counts.get(index);
     }
 
-    /** What all took together. */
+    /** The sum of all recorded durations. */
     public long sumNs() {
         return counts.get(BOUNDS_NS.length + 1);
     }

@@ -3,9 +3,9 @@ package io.epona.journal.timing;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Whether the JVM's flight recorder is in use. This has to be asked before anything of a class of events is: to load one makes
- * half of the recorder start, which takes as long as all else that a broker does at its start, and a runtime image may be
- * without it. Any thread.
+ * Detects whether Java Flight Recorder is in use. Check this before touching any event class: loading one initializes
+ * much of the recorder, which takes as long as the rest of a broker's startup, and a runtime image may lack the module.
+ * Any thread.
  */
 public final class FlightRecording {
     private static final boolean IS_THERE =
@@ -13,7 +13,7 @@ public final class FlightRecording {
 
     private FlightRecording() {}
 
-    /** Whether there has been a recording in this JVM; which events it wants they say themselves. */
+    /** Whether a recording has been started in this JVM. Each event checks for itself whether it is enabled. */
     public static boolean isOn() {
         return IS_THERE && FlightRecorder.isInitialized();
     }

@@ -4,11 +4,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in the log, every few seconds, how far the reading of a long one has come. */
+/** Logs the progress of recovering a large log every few seconds. */
 public final class ReadingProgress {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReadingProgress.class);
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
-    /** The clock is looked at only after so much. */
+    /** The clock is checked only after this many bytes. */
     private static final long STEP_LENGTH = 16L * 1024 * 1024;
 
     private final Object directory;
@@ -17,7 +17,7 @@ public final class ReadingProgress {
     private long nextPosition;
     private long saidNs = System.nanoTime();
 
-    /** @param endPosition where the log ends at the latest */
+    /** @param endPosition an upper bound on the end of the log */
     public ReadingProgress(Object directory, long startPosition, long endPosition) {
         this.directory = directory;
         this.startPosition = startPosition;
@@ -25,7 +25,7 @@ public final class ReadingProgress {
         nextPosition = startPosition + STEP_LENGTH;
     }
 
-    /** All before the position has been read. */
+    /** Notes that everything before the position has been read. */
     public void reach(long position) {
         if (position >= nextPosition) {
             nextPosition = position + STEP_LENGTH;

@@ -3,10 +3,10 @@ package io.epona.journal.timing;
 import java.util.function.LongSupplier;
 
 /**
- * Who runs a journal's background work, and by which clock.
+ * The threading mode and clock for a journal's background work.
  *
- * @param isThreaded whether the writer and the segment pipeline have their own threads. If not, the owner polls both, which
- *     makes a simulation deterministic
+ * @param isThreaded whether the writer and the segment pipeline have their own threads. If not, the owner polls both,
+ *     which makes a simulation deterministic
  * @param clock a monotonic clock in nanoseconds
  */
 public record Scheduling(boolean isThreaded, LongSupplier clock) {

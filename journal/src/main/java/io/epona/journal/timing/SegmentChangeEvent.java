@@ -7,24 +7,24 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** The log went on in another file. */
+/** The JFR event for a segment roll. */
 @Name("epona.SegmentChange")
 @Label("Segment Change")
 @Category("Epona")
-@Description("The journal went on in its next segment; the duration is how long that kept it from writing")
+@Description("The journal rolled to its next segment; the duration is how long that stalled writing")
 @StackTrace(false)
 public final class SegmentChangeEvent extends Event {
     @Label("Segment")
     private String segment;
 
-    /** Only if there {@linkplain FlightRecording#isOn is a recording}. */
+    /** Call only {@linkplain FlightRecording#isOn during a recording}. */
     public static SegmentChangeEvent begun() {
         SegmentChangeEvent event = new SegmentChangeEvent();
         event.begin();
         return event;
     }
 
-    /** It has taken place; nothing more is done with the event. */
+    /** Ends and commits the event, which must not be used afterwards. */
     public void end(String file) {
         end();
         if (shouldCommit()) {

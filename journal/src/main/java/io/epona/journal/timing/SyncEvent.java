@@ -9,7 +9,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Threshold;
 
-/** A sync, which all who wait for confirmations waited for. */
+/** The JFR event for a journal fsync, which all pending confirmations waited for. */
 @Name("epona.Sync")
 @Label("Sync")
 @Category("Epona")
@@ -21,14 +21,14 @@ public final class SyncEvent extends Event {
     @DataAmount
     private long written;
 
-    /** Only if there {@linkplain FlightRecording#isOn is a recording}. */
+    /** Call only {@linkplain FlightRecording#isOn during a recording}. */
     public static SyncEvent begun() {
         SyncEvent event = new SyncEvent();
         event.begin();
         return event;
     }
 
-    /** It has taken place; nothing more is done with the event. */
+    /** Ends and commits the event, which must not be used afterwards. */
     public void end(long length) {
         end();
         if (shouldCommit()) {

@@ -1,2 +1,2 @@
-/** How long the journal's work takes: counted always, and as events of the JVM's flight recorder while that runs. */
+/** Timing of the journal's work: latency histograms, Java Flight Recorder events, and the threading mode. */
 package io.epona.journal.timing;
