@@ -5,8 +5,8 @@ import java.util.HexFormat;
 import javax.transaction.xa.Xid;
 
 /**
- * The id of a branch of a distributed transaction, whoever made it. Unlike any {@link Xid}, two that say the same are equal.
- * As text it is {@code formatId:globalId:qualifier}, the latter two in hexadecimal digits.
+ * An XA branch id with value equality, which {@link Xid} does not guarantee. Its text form is {@code
+ * formatId:globalId:qualifier}, the last two in hexadecimal.
  */
 public final class BranchXid implements Xid {
     private static final int PART_COUNT = 3;
@@ -22,7 +22,7 @@ public final class BranchXid implements Xid {
     }
 
     /**
-     * The id of these parts.
+     * Creates an id from its components.
      *
      * @throws IllegalArgumentException if XA does not allow such an id
      */
@@ -38,7 +38,7 @@ public final class BranchXid implements Xid {
     }
 
     /**
-     * The same id.
+     * Copies an id.
      *
      * @throws IllegalArgumentException if XA does not allow such an id
      */
@@ -50,9 +50,9 @@ public final class BranchXid implements Xid {
     }
 
     /**
-     * The id of this text.
+     * Parses the text form.
      *
-     * @throws IllegalArgumentException if it is not the text of one
+     * @throws IllegalArgumentException if it is malformed
      */
     public static BranchXid parse(String text) {
         String[] parts = text.split(":", -1);

@@ -5,18 +5,21 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What a confirmation waits for, from little to much. A broker has a level; a message may ask for another. */
+/**
+ * The durability level: what a confirmation waits for, weakest first. A broker has a default level, which a message may
+ * override.
+ */
 public enum Durability {
-    /** Nothing: the broker has accepted it. */
+    /** The broker has accepted the message; nothing has been written. */
     MEMORY,
-    /** The broker's operating system has it: survives a crash of the broker, not a loss of power. */
+    /** Written to the operating system: survives a broker crash, but not a power loss. */
     OS,
-    /** The broker's disk has it: survives a loss of power. */
+    /** Fsynced: survives a power loss. */
     FSYNC;
 
     /**
-     * Name of the string property by which a message asks for a level, with the value {@code memory}, {@code os} or
-     * {@code fsync}. It counts for persistent messages that are sent outside of a transaction.
+     * The string property with which a message selects its level: {@code memory}, {@code os} or {@code fsync}. It
+     * applies to persistent messages sent outside a transaction.
      */
     public static final String PROPERTY = "JMS_Epona_Durability";
 
@@ -25,14 +28,14 @@ public enum Durability {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The level of this name, however it is capitalised; empty if there is none. */
+    /** The level with this name, ignoring case. */
     public static Optional<Durability> named(String label) {
         return Arrays.stream(values())
                 .filter(level -> level.label().equalsIgnoreCase(label))
                 .findFirst();
     }
 
-    /** The names that {@link #named} knows, for messages. */
+    /** The valid names, for error messages. */
     public static String labels() {
         return Arrays.stream(values()).map(Durability::label).collect(Collectors.joining(", "));
     }

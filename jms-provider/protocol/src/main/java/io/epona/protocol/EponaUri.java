@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
- * Where to connect and how: {@code epona://host1:7667,host2:7667?option=value&…}, {@code epona+tls://…} likewise, or
- * {@code vm://name?…}.
+ * A parsed connection URI: {@code epona://host1:7667,host2:7667?option=value&…}, {@code epona+tls://…} or {@code
+ * vm://name?…}.
  *
  * @param hosts the brokers to try in turn; empty for a broker in this JVM
  * @param vmName the name of the broker in this JVM, null for TCP
- * @param texts the values of the options that are text, without those that are not given
- * @param options the value of every other option
- * @param tls how TLS is spoken, null without it
+ * @param texts the values of the string options that were given
+ * @param options the values of all numeric options
+ * @param tls the TLS settings, null without TLS
  */
 public record EponaUri(
         List<Host> hosts, String vmName, Map<UriText, String> texts, Map<UriOption, Integer> options, ClientTls tls) {
@@ -48,7 +48,7 @@ public record EponaUri(
     /**
      * Parses a URI.
      *
-     * @throws IllegalArgumentException naming the part that is wrong and what would be right
+     * @throws IllegalArgumentException naming the invalid part and what is allowed
      */
     public static EponaUri parse(String uri) {
         requireScheme(uri);
@@ -118,7 +118,7 @@ public record EponaUri(
         return options.get(option);
     }
 
-    /** The value of an option that is text, null if it is not given. */
+    /** The value of a string option, or null if it was not given. */
     public String text(UriText option) {
         return texts.get(option);
     }
@@ -171,7 +171,7 @@ public record EponaUri(
     }
 
     private static Host parseHost(String text, String address) {
-        // An IPv6 address stands in brackets, so that its colons are not taken for the port's.
+        // An IPv6 address is in brackets, so that its colons are not mistaken for the port separator.
         int colon = text.endsWith("]") ? -1 : text.lastIndexOf(':');
         String name = colon < 0 ? text : text.substring(0, colon);
         String bare = name.startsWith("[") && name.endsWith("]") ? name.substring(1, name.length() - 1) : name;
@@ -210,7 +210,7 @@ public record EponaUri(
         }
     }
 
-    /** A connection has to say its name in a frame that cannot be long. */
+    /** The connection name travels in a handshake frame, whose size is limited. */
     private static String checkLength(UriText option, String value) {
         int length = value.getBytes(StandardCharsets.UTF_8).length;
         if (option == UriText.CONNECTION_NAME && length > Protocol.MAX_NAME_LENGTH) {

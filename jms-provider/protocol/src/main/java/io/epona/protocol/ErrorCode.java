@@ -1,25 +1,25 @@
 package io.epona.protocol;
 
 /**
- * Every error that a user can meet, with the number that stays the same over versions. The manual's page "errors" lists
+ * Every error that a user can encounter, with a number that is stable across versions. The manual's page "errors" lists
  * each one with its remedy.
  */
 public enum ErrorCode {
-    /** A frame could not be understood. */
+    /** A frame could not be decoded. */
     MALFORMED_FRAME(1001),
-    /** The other side speaks no protocol version that this side knows. */
+    /** The two sides have no protocol version in common. */
     UNSUPPORTED_VERSION(1002),
     /** A frame is longer than the limit in force. */
     FRAME_TOO_LONG(1003),
     /** A connection sent no complete {@code Hello} in time. */
     HANDSHAKE_TIMEOUT(1004),
-    /** What connected does not speak the Epona protocol. */
+    /** The peer does not speak the Epona protocol. */
     NOT_EPONA(1005),
-    /** The broker has as many connections as it may. */
+    /** The broker has reached its connection limit. */
     TOO_MANY_CONNECTIONS(1006),
     /** Another connection has this JMS client id. */
     CLIENT_ID_IN_USE(1007),
-    /** The same client has connected anew. */
+    /** The same client has reconnected on another socket. */
     TAKEN_OVER(1008),
     /** Nothing was received for three heartbeats. */
     PEER_SILENT(1009),
@@ -29,17 +29,17 @@ public enum ErrorCode {
     CREDIT_EXCEEDED(1011),
     /** The broker's journal failed; nothing more can be confirmed. */
     JOURNAL_FAILED(1012),
-    /** No connection to a broker could be made, or made again, in time. */
+    /** The client could not connect or reconnect in time. */
     CONNECT_FAILED(1013),
     /** The connection URI or an option in it is wrong. */
     INVALID_URI(1014),
-    /** A frame came that makes no sense at this point of the conversation. */
+    /** A frame arrived that is not valid in the connection's state. */
     PROTOCOL_VIOLATION(1015),
-    /** Client and broker could not agree on TLS, or one does not accept the other's certificate. */
+    /** The TLS handshake failed, or a certificate was rejected. */
     TLS_FAILED(1016),
     /** An administrator has closed the connection. */
     CLOSED_BY_ADMINISTRATOR(1017),
-    /** A message arrived with other bytes than it was sent with. */
+    /** A message failed its checksum on arrival. */
     DAMAGED_IN_TRANSIT(1018),
 
     /** The name or kind of a destination is not acceptable. */
@@ -56,7 +56,7 @@ public enum ErrorCode {
     NO_SUCH_DESTINATION(2007),
     /** The queue or topic was deleted by an administrator. */
     DESTINATION_DELETED(2009),
-    /** A destination cannot have this property, or not with this value. */
+    /** A destination property is unknown, or its value is invalid. */
     INVALID_PROPERTY(2010),
 
     /** The durable subscription has an active consumer. */
@@ -65,7 +65,7 @@ public enum ErrorCode {
     NO_SUCH_SUBSCRIPTION(3002),
     /** A durable subscription needs a client id. */
     CLIENT_ID_REQUIRED(3003),
-    /** A message selector is not one. */
+    /** A message selector is invalid. */
     INVALID_SELECTOR(3004),
     /** A shared and an unshared durable subscription cannot have the same name. */
     SUBSCRIPTION_MISMATCH(3005),
@@ -78,10 +78,10 @@ public enum ErrorCode {
     OUTCOME_UNKNOWN(4003),
     /** The transaction is ended by a transaction manager, not by the application. */
     TRANSACTION_IN_PROGRESS(4004),
-    /** What was to be acknowledged has gone to another consumer, or was deleted. */
+    /** A message to be acknowledged has gone to another consumer, or was deleted. */
     TAKEN_BY_OTHERS(4005),
 
-    /** This part of the API does not work yet. */
+    /** This part of the API is not supported. */
     NOT_SUPPORTED(5001),
     /** The object has been closed. */
     CLOSED(5002),
@@ -96,9 +96,9 @@ public enum ErrorCode {
 
     /** The user does not exist, or the password is wrong. */
     AUTHENTICATION_FAILED(6001),
-    /** The broker serves nobody without a user. */
+    /** The broker does not accept anonymous clients. */
     AUTHENTICATION_REQUIRED(6002),
-    /** The user may not do that. */
+    /** The user lacks the permission. */
     NOT_AUTHORIZED(6003);
 
     private static final ErrorCode[] CODES = values();

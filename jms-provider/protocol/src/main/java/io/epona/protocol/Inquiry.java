@@ -1,14 +1,15 @@
 package io.epona.protocol;
 
 /**
- * How client and broker agree about transactions after which the broker asks: they are branches whose format id says so, with
- * the transaction's own id as global id and the group that is asked as qualifier.
+ * The wire conventions of checked transactions, whose outcome the broker requests from the application. Such a
+ * transaction is an XA branch with a reserved format id, the transaction's id as global id, and the checker group as
+ * qualifier.
  */
 public final class Inquiry {
-    /** The property of a question that names the branch. */
+    /** The property of a check request that identifies the branch. */
     public static final String XID = "JMS_Epona_Xid";
 
-    /** The longest time until the broker asks, in seconds. */
+    /** The longest delay before the first check, in seconds. */
     public static final int MAX_SECONDS = 0xFFFF;
 
     private static final int FORMAT = 0x4550_0000;
@@ -16,22 +17,24 @@ public final class Inquiry {
 
     private Inquiry() {}
 
-    /** The format id of a transaction about which the broker asks if it is not decided so long after it was prepared. */
+    /**
+     * The format id of a transaction that the broker checks if it is still in doubt this long after it was prepared.
+     */
     public static int formatId(int afterSeconds) {
         return FORMAT | afterSeconds & MAX_SECONDS;
     }
 
-    /** Whether the broker is to ask about a branch with this format id. */
+    /** Whether a branch with this format id is a checked transaction. */
     public static boolean isWanted(int formatId) {
         return (formatId & ~MAX_SECONDS) == FORMAT;
     }
 
-    /** After how long. */
+    /** The delay before the first check. */
     public static int afterSeconds(int formatId) {
         return formatId & MAX_SECONDS;
     }
 
-    /** The queue from which the processes of a group take questions. */
+    /** The queue from which a checker group receives check requests. */
     public static String queueOf(String group) {
         return QUEUE_PREFIX + group;
     }

@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Finds the name that somebody may have meant by a name that does not exist. */
+/** Suggests the known name that is closest to a misspelt one. */
 public final class Nearest {
     private Nearest() {}
 
-    /** The known name, of one at least, that is most like the given one. */
+    /** The candidate with the smallest edit distance; there must be at least one. */
     public static String to(String given, Stream<String> known) {
         return known.min(Comparator.comparingInt(name -> distance(name, given))).orElseThrow();
     }
 
-    /** Edit distance; upper and lower case are the same. */
+    /** Case-insensitive edit distance. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         Arrays.setAll(row, i -> i);

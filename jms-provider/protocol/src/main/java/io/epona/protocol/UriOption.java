@@ -22,7 +22,7 @@ public enum UriOption {
             -1_000,
             1_000,
             "consumers with a higher one get messages first, as long as they can take any"),
-    /** Whether a session ceases to work on a branch without an answer. */
+    /** Whether {@code XAResource.end} returns without waiting for the broker. */
     EARLY_BRANCH_ENDS(
             "earlyBranchEnds",
             0,
@@ -35,10 +35,10 @@ public enum UriOption {
     PREFETCH_BYTES("prefetchBytes", 1_048_576, 1, 1_073_741_824, "bytes sent ahead to a consumer"),
     /** Prefetch limit in messages. */
     PREFETCH_MESSAGES("prefetchMessages", 1_000, 0, 60_000, "messages sent ahead to a consumer"),
-    /** Longest time to wait for an answer of a connected broker. */
+    /** Longest time to wait for the response of a connected broker. */
     REQUEST_TIMEOUT_MS(
             "requestTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "milliseconds to wait for an answer; 0: no limit"),
-    /** Longest time to connect again. */
+    /** Longest time to reconnect. */
     RESUME_TIMEOUT_MS(
             "resumeTimeoutMs",
             60_000,
@@ -47,7 +47,7 @@ public enum UriOption {
             "milliseconds to go on connecting again; 0: never give up"),
     /** Longest time that a send waits for the broker to have room. */
     SEND_TIMEOUT_MS("sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "milliseconds a send waits for room; 0: no limit"),
-    /** How much of a transaction is kept to be replayed. */
+    /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",
             16 * 1024 * 1024,
@@ -74,7 +74,7 @@ public enum UriOption {
         return key;
     }
 
-    /** The value where the URI has none. */
+    /** The default value. */
     public int defaultValue() {
         return defaultValue;
     }
@@ -93,7 +93,7 @@ public enum UriOption {
         return Arrays.stream(values()).filter(option -> option.key.equals(key)).findFirst();
     }
 
-    /** The name of an option, of text too, that is most like the given one. */
+    /** The option name, numeric or string, that is closest to the given one. */
     static String nearest(String key) {
         return Nearest.to(
                 key,

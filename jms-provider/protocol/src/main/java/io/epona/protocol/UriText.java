@@ -3,13 +3,13 @@ package io.epona.protocol;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The options of a connection URI whose values are text. They have no default. */
+/** The string options of a connection URI. They have no default. */
 public enum UriText {
     /** The JMS client id. */
     CLIENT_ID("clientId", "the JMS client id of connections"),
-    /** What administrators see of a connection. */
+    /** The connection name that administrators see. */
     CONNECTION_NAME("connectionName", "what `epona connections list` calls the connections"),
-    /** Which classes received objects may have. */
+    /** The classes allowed in received object messages. */
     OBJECT_CLASSES("objectClasses", "classes that received objects may have beside the standard ones"),
     /** Certificate. */
     TLS_CERTIFICATE("tlsCertificate", "file of the certificate that the client shows, see [TLS](tls.md#clients)"),
@@ -19,7 +19,7 @@ public enum UriText {
     TLS_KEY("tlsKey", "file of the private key, if it is not in `tlsCertificate`"),
     /** Password of keys and stores. */
     TLS_PASSWORD_FILE("tlsPasswordFile", "file whose first line opens encrypted keys and stores"),
-    /** Authorities. */
+    /** Trusted CAs. */
     TLS_TRUST("tlsTrust", "file of the authorities that may vouch for the broker, instead of those that Java knows");
 
     private final String key;

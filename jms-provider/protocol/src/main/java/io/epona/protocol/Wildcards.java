@@ -1,16 +1,16 @@
 package io.epona.protocol;
 
-/** The words in names of destinations that stand for others; between words there are dots. */
+/** The wildcards in destination names, which are dot-separated words. */
 public final class Wildcards {
-    /** Stands for one word. */
+    /** Matches one word. */
     public static final String ONE_WORD = "*";
 
-    /** Stands for any number of words, none included. */
+    /** Matches zero or more words. */
     public static final String ANY_WORDS = "#";
 
     private Wildcards() {}
 
-    /** Whether a name has such a word. */
+    /** Whether a name contains a wildcard. */
     public static boolean isPattern(String name) {
         if (name.indexOf('*') < 0 && name.indexOf('#') < 0) {
             return false;

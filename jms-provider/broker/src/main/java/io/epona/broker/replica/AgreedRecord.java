@@ -9,7 +9,10 @@ import io.epona.broker.store.EffectsFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** The record behind each batch in a node's files, by which the node knows after a restart how far it had come. */
+/**
+ * The record written after each batch in a node's journal. After a restart it tells the node how far it had applied the
+ * Raft log.
+ */
 final class AgreedRecord {
     static final int TYPE = BatchAgreedDecoder.TEMPLATE_ID;
 
@@ -20,7 +23,7 @@ final class AgreedRecord {
     private final BatchAgreedEncoder encoder = new BatchAgreedEncoder();
     private final BatchAgreedDecoder decoder = new BatchAgreedDecoder();
 
-    /** Writes one, and returns its position. */
+    /** Appends the record and returns its position. */
     long write(EffectSink sink, JournalHead head) {
         // Until the cluster has an id, a resync may copy this record to a node of any release.
         int version = head.clusterId() == 0 ? EffectsFormat.BASELINE : BatchLink.SINCE_VERSION;

@@ -8,98 +8,101 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * How the nodes of a cluster agree on batches of records and on who leads. A term begins when a node is elected, and ends when
- * the next begins. What a majority has is agreed, and stays so.
+ * The consensus layer: replicates batches of records and elects the leader. A term lasts from one election to the next.
+ * A batch is committed, permanently, once a quorum has it.
  */
 public interface Agreement extends AutoCloseable {
     /**
-     * Lets this node in, before its files are opened. One without a past may have confirmed something that it has lost with its
-     * disk, and could now help to elect a leader that never had it. So it gets the files of another node, or finds that none
-     * has a past. Blocks until that is done.
+     * Prepares this node to join, before its journal is opened. A node without data may have acknowledged entries that
+     * it lost with its disk, and could now help to elect a leader that lacks them. So it first copies another node's
+     * files, or finds that no node has data. Blocks until then.
      *
-     * @param journal the directory of this node's journal, which nobody uses
+     * @param journal this node's journal directory, which must not be open
      */
     default void admit(Path journal) throws IOException {
-        // An agreement that remembers for all nodes has nothing to ask.
+        // An implementation that keeps the state of all nodes has nothing to check.
     }
 
     /**
-     * Takes part until {@link Member#onLeft} or {@link #close}.
+     * Participates in the cluster until {@link Member#onLeft} or {@link #close}.
      *
-     * @param member hears what is agreed, on one thread, which it may hold up
-     * @param logPosition how far this node's files reach, as {@link Member#onBatch} said; what is agreed behind it comes, and
-     *     of what is before some may come again
+     * @param member receives committed batches on a single thread, which it may block
+     * @param logPosition how far this node's journal reaches, as reported by {@link Member#onBatch}; all later batches
+     *     are delivered, and some earlier ones may be delivered again
      */
     void join(Member member, long logPosition) throws IOException;
 
     /**
-     * Proposes a batch, as the node that leads the term, and goes on until it is agreed or the term is over. Never blocks.
+     * Proposes a batch as the leader, and retries until it is committed or the term ends. Never blocks.
      *
-     * @param place the next one after the last proposed
+     * @param place the successor of the last proposed batch
      */
     void propose(Place place, byte[] batch);
 
-    /** What this node's machine takes for the time of day. */
+    /** This machine's wall clock. */
     default EpochClock clock() {
         return SystemEpochClock.INSTANCE;
     }
 
-    /** Why no more messages should be taken in, though others may be given out; empty if nothing is against it. Any thread. */
+    /** The reason to reject new messages while deliveries continue, or an empty string. Any thread. */
     default String shortage() {
         return "";
     }
 
     /**
-     * Leaves the cluster, and has the next {@link #admit} replace this node's files. Any thread.
+     * Leaves the cluster, so that the next {@link #admit} replaces this node's files. Any thread.
      *
-     * @return false if the implementation cannot do that
+     * @return false if the implementation does not support a resync
      */
     default boolean resync(ResyncException cause) {
         return false;
     }
 
-    /** The cluster as this node sees it; empty if the implementation does not tell. Any thread; never blocks. */
+    /** The cluster as this node sees it, or empty if the implementation has no such view. Any thread; never blocks. */
     default Optional<ClusterView> view() {
         return Optional.empty();
     }
 
     /**
-     * Has this node give up the leadership shortly, and stay out of the election that follows. Does nothing on a follower. Any
+     * Makes the leader step down shortly and stay out of the following election. Does nothing on a follower. Any
      * thread; never blocks.
      */
     default void stepDown() {
         throw new UnsupportedOperationException("this cluster cannot transfer its leadership");
     }
 
-    /** Leaves the cluster, which goes on if a majority is left. */
+    /** Leaves the cluster, which continues if a quorum remains. */
     @Override
     void close();
 
-    /** One node, as the agreement sees it. */
+    /** The callbacks through which the consensus layer drives one node. */
     interface Member {
         /**
-         * A term begins, and all has come that was agreed in former ones.
+         * A new term begins. All batches committed in earlier terms have been delivered.
          *
-         * @throws ResyncException if this node was elected, and its journal is not fit to lead
+         * @throws ResyncException if this node was elected but its journal is not fit to lead
          */
         void onTerm(long term, boolean isLeader);
 
         /**
-         * The next batch is agreed.
+         * The next batch is committed.
          *
-         * @param batch valid until this returns
-         * @param logPosition where the nodes' common log goes on behind it
+         * @param batch valid until this method returns
+         * @param logPosition the Raft log position after the batch
          * @throws ResyncException if the batch does not continue this node's journal
          */
         void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition);
 
         /**
-         * The agreement has noted where it is, so that a node need not hear all of the past when it starts. What this node has
-         * up to here should be synced soon, since the common log will be dropped that far.
+         * The consensus layer took a snapshot, and will purge the Raft log up to this position. The node should fsync
+         * its journal soon.
          */
         void onSnapshot(long logPosition);
 
-        /** From where a restart would replay the Raft log at the earliest, as of the last snapshot whose sync has completed. */
+        /**
+         * The earliest position from which a restart would replay the Raft log, as of the last snapshot whose fsync has
+         * completed.
+         */
         long syncedLogPosition();
 
         /**
@@ -112,10 +115,10 @@ public interface Agreement extends AutoCloseable {
         /** The last batch in the journal; on a leader, the last that it has proposed. Any thread; never blocks. */
         JournalHead head();
 
-        /** How many bytes a second a background check of this node's files may read; 0 for no such check. */
+        /** The rate limit of the background scrub of this node's files, in bytes per second; 0 disables it. */
         long scrubRate();
 
-        /** This node has left the cluster to resync: it must close its files, and be admitted and join again. */
+        /** This node left the cluster to resync. It must close its journal, and then be admitted and join again. */
         void onLeft();
 
         /** The highest effects version in this node's journal. Any thread; never blocks. */
@@ -124,10 +127,10 @@ public interface Agreement extends AutoCloseable {
         /** Every member has just advertised this effects version or a higher one. Any thread. */
         void onCommonEffectsVersion(int version);
 
-        /** This node leads no more, or cannot know that it does. The next term may be long in coming. */
+        /** This node is no longer the leader, or cannot be sure that it is. The next term may not begin soon. */
         void onDeposed();
 
-        /** This node cannot take part any more, for good. */
+        /** This node has failed permanently. */
         void onFailed(Throwable cause);
     }
 }

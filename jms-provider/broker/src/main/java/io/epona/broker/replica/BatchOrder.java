@@ -5,10 +5,11 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides which proposals count, alike on every node, and puts long batches together. A leader proposes again whatever it does
- * not know to be agreed, so parts come repeatedly, and some come late from a leader whose term is over.
+ * Filters committed proposals, identically on every node, and reassembles large batches from their fragments. A leader
+ * retries every proposal that it does not know to be committed, so fragments may be duplicated, or arrive late from a
+ * deposed leader.
  *
- * <p>A part counts if it is the next one of the broker that began in this term.
+ * <p>A fragment is accepted only if it is the next one from the leader of the current term.
  */
 public final class BatchOrder {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -20,7 +21,7 @@ public final class BatchOrder {
     private final NioBuffer batch = NioBuffer.growable(4096);
     private int batchLength;
 
-    /** Nothing was agreed yet. */
+    /** Starts before the first batch. */
     public BatchOrder() {}
 
     /** Continues after a complete batch. */
@@ -31,7 +32,7 @@ public final class BatchOrder {
         return order;
     }
 
-    /** A term begins: nothing of former ones counts any more. */
+    /** Begins a term; fragments of earlier terms are ignored from now on. */
     public void onTerm(long newTerm) {
         term = newTerm;
         nextPart = 0;
@@ -39,11 +40,11 @@ public final class BatchOrder {
     }
 
     /**
-     * A part was agreed.
+     * Handles a committed fragment.
      *
-     * @param part counts from 0 in each batch
-     * @param isLast whether it ends the batch
-     * @return whether {@link #batch()} is whole, so that it is the next one
+     * @param part the fragment's index within its batch, from 0
+     * @param isLast whether it is the batch's last fragment
+     * @return whether {@link #batch()} now holds the next complete batch
      */
     public boolean accept(Place place, int part, boolean isLast, DirectBuffer buffer, int offset, int length) {
         long next = last.term() == term ? last.sequence() + 1 : 1;
@@ -63,17 +64,17 @@ public final class BatchOrder {
         return isLast;
     }
 
-    /** The content of the batch that has come last, valid until the next part. */
+    /** The content of the last complete batch, valid until the next fragment. */
     public DirectBuffer batch() {
         return batch;
     }
 
-    /** How long that is. */
+    /** The length of {@link #batch()}. */
     public int batchLength() {
         return batchLength;
     }
 
-    /** All that a node has to know to go on from here. */
+    /** Serializes the state for a snapshot. */
     public byte[] save() {
         int partial = nextPart == 0 ? 0 : batchLength;
         byte[] bytes = new byte[STATE_LENGTH + partial];
@@ -87,7 +88,7 @@ public final class BatchOrder {
         return bytes;
     }
 
-    /** Goes on from what {@link #save} gave. */
+    /** Restores the state from the result of {@link #save}. */
     public void restore(byte[] bytes) {
         NioBuffer state = new NioBuffer();
         state.wrap(bytes);

@@ -7,47 +7,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time of day by which a broker of the cluster goes. Messages expire by it, outcomes are forgotten, and numbers begin with
- * it; so a node that takes over goes on from what the clock of the former leader would say, however wrong its own one is. If
- * that is behind, it never goes back; if it is ahead, it is caught up with slowly.
+ * The wall clock of a replicated broker. Expiry, the retention of transaction outcomes and message numbers depend on
+ * it, so a new leader continues from the previous leader's time, however wrong its own clock is. If its own clock is
+ * behind, time never moves back; if it is ahead, time converges on it slowly.
  *
- * <p>The agreement's thread calls what concerns other leaders, any thread asks for the time.
+ * <p>The consensus thread reports the leader's time and failovers; any thread reads the time.
  */
 final class ClusterClock implements EpochClock {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterClock.class);
 
-    /** A clock that is ahead is caught up with by a second in so many. */
+    /** Time gains one second in this many on a local clock that is ahead. */
     private static final int CATCH_UP = 60;
 
-    /** Batches come late by less, unless they are of the past. */
+    /** Live batches arrive with less jitter than this; replayed ones do not. */
     private static final long JITTER_MS = 200;
 
     private static final long STEADY_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Clocks that differ by less are right. */
+    /** A smaller clock skew is not logged. */
     private static final long TOLERANCE_MS = 1_000;
 
     private final EpochClock own;
     private final LongSupplier nanoTime;
-    /** When batches began to come at the pace at which they were made. */
+    /** When batches began to arrive at the rate at which they were created. */
     private long steadyNs;
 
     private long steadyOffsetMs;
     private boolean hasHeard;
     private long heardNs;
     private long heardMs;
-    /** Null for a node that has taken over from nobody. */
+    /** Null until this node has taken over from another leader. */
     private volatile Start start;
 
     /**
-     * Where a leader began.
+     * The time at a failover.
      *
-     * @param timeMs what the clock of the former one would have said
-     * @param isLimit whether it was not later either
+     * @param timeMs the previous leader's time, extrapolated
+     * @param isLimit whether that is also an upper bound
      */
     private record Start(long nowNs, long timeMs, boolean isLimit) {}
 
     /**
-     * Goes by the clock of this machine as long as nobody says anything else.
+     * Follows the local clock until the first failover.
      *
      * @param nanoTime as {@link System#nanoTime}
      */
@@ -74,7 +74,7 @@ final class ClusterClock implements EpochClock {
         return nanoTime.getAsLong();
     }
 
-    /** A batch has come from the leader, whose clock said this when it was made. */
+    /** Records the leader's timestamp from a batch that has just arrived. */
     void hear(long leaderMs) {
         heardNs = nanoTime.getAsLong();
         heardMs = leaderMs;
@@ -86,22 +86,22 @@ final class ClusterClock implements EpochClock {
         }
     }
 
-    /** This node takes over from the leader that it has heard last. */
+    /** Continues from the time of the last known leader; called when this node is elected. */
     void takeOver() {
         if (!hasHeard) {
             return;
         }
         long nowNs = nanoTime.getAsLong();
         long leaderMs = heardMs + TimeUnit.NANOSECONDS.toMillis(nowNs - heardNs);
-        // What a node catches up with may be hours old: it comes at once, and not at the pace at which it was made.
+        // Batches replayed during catch-up may be hours old. They arrive in a burst, not at their original rate.
         boolean wasLive = heardNs - steadyNs >= STEADY_NS;
         start = new Start(nowNs, leaderMs, wasLive);
         hasHeard = false;
         long aheadMs = own.time() - leaderMs;
         if (aheadMs < -TOLERANCE_MS) {
-            LOGGER.warn("clock is behind that of the former leader, set it right: lagMs={}", -aheadMs);
+            LOGGER.warn("clock is behind the previous leader's, synchronize it: lagMs={}", -aheadMs);
         } else if (wasLive && aheadMs > TOLERANCE_MS) {
-            LOGGER.warn("clock is ahead of that of the former leader, set it right: aheadMs={}", aheadMs);
+            LOGGER.warn("clock is ahead of the previous leader's, synchronize it: aheadMs={}", aheadMs);
         }
     }
 }

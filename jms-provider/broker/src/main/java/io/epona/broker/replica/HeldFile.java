@@ -11,21 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file of a journal that another node is to get.
+ * A journal file to be copied to another node.
  *
- * @param length how much of it counts; the rest is yet to be written
+ * @param length the number of valid bytes; the rest has not been written yet
  */
 public record HeldFile(Path path, long length) {
-    /** What {@link #journalId} says if there is none. */
+    /** The result of {@link #journalId} if there is no journal. */
     public static final long NO_JOURNAL = 0;
 
-    /** What it says if there are segments, but none has an intact header. */
+    /** The result of {@link #journalId} if there are segments, but none has an intact header. */
     public static final long UNREADABLE = -1;
 
     /**
-     * The files that make a log which ends at a position. Nothing else is needed: a checkpoint only spares a start to read them.
+     * The segment files of the log up to a position. Checkpoints are left out: they only shorten recovery.
      *
-     * @return none if there is no journal
+     * @return an empty list if there is no journal
      */
     public static List<HeldFile> ofJournal(Path directory, long end) throws IOException {
         List<HeldFile> files = new ArrayList<>();
@@ -53,7 +53,7 @@ public record HeldFile(Path path, long length) {
         return Files.exists(data.resolve("cluster/node")) || Files.exists(data.resolve("cluster/agreement"));
     }
 
-    /** What a journal has in common with its copies and with no other; {@link #NO_JOURNAL} if there is none. */
+    /** The id that a journal shares only with its copies, or {@link #NO_JOURNAL}. */
     public static long journalId(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return NO_JOURNAL;

@@ -3,7 +3,7 @@ package io.epona.broker.replica;
 import io.epona.buffer.NioBuffer;
 import org.agrona.DirectBuffer;
 
-/** Goes through what an {@link OutgoingBatch} has gathered. */
+/** Iterates over the records of a batch that an {@link OutgoingBatch} encoded. */
 final class IncomingBatch {
     private final NioBuffer batch = new NioBuffer();
     private int next;
@@ -15,9 +15,9 @@ final class IncomingBatch {
     }
 
     /**
-     * Reads the link and moves behind it; null if the batch has none.
+     * Reads the link record and skips it; null if the batch has none.
      *
-     * @throws ResyncException if the batch does not have the checksum that the link names
+     * @throws ResyncException if the batch does not match the link's checksum
      */
     BatchLink readLink() {
         if (!next() || type() != BatchLink.TYPE) {
@@ -35,14 +35,14 @@ final class IncomingBatch {
         return batch.getLong(OutgoingBatch.TIME_OFFSET, OutgoingBatch.ORDER);
     }
 
-    /** The leader needs nothing of the log up to this batch. */
+    /** The batch up to which the leader has dropped its log. */
     Place dropped() {
         return new Place(
                 batch.getLong(OutgoingBatch.DROPPED_TERM_OFFSET, OutgoingBatch.ORDER),
                 batch.getLong(OutgoingBatch.DROPPED_SEQUENCE_OFFSET, OutgoingBatch.ORDER));
     }
 
-    /** Goes on to the next record, if there is one. */
+    /** Advances to the next record; returns false at the end. */
     boolean next() {
         if (next == batch.capacity()) {
             return false;

@@ -1,10 +1,10 @@
 package io.epona.broker.replica;
 
-/** The broker ends because another node of its cluster serves, or is about to. Its clients go there by themselves. */
+/** The broker stops because another node is the leader, or is about to be. Clients fail over automatically. */
 public final class LeadershipLostException extends Exception {
     private static final long serialVersionUID = 1;
 
     LeadershipLostException() {
-        super("this node does not lead its cluster any more");
+        super("this node is no longer the leader");
     }
 }

@@ -3,8 +3,8 @@ package io.epona.broker.replica;
 import java.util.ArrayDeque;
 
 /**
- * Where batches end in this node's log, of some of them: positions differ from node to node, and places do not, so the leader
- * names a place when it drops the start of the log. Not thread-safe.
+ * A sparse index from batch ids to positions in this node's journal. Positions differ between nodes and batch ids do
+ * not, so the leader names a batch when it drops the start of the log. Not thread-safe.
  */
 final class LogMarks {
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
@@ -12,12 +12,12 @@ final class LogMarks {
 
     private record Mark(Place place, long position) {}
 
-    /** @param spacing so much of the log lies between two marks, at least */
+    /** @param spacing the minimum distance between two entries, in bytes */
     LogMarks(int spacing) {
         this.spacing = spacing;
     }
 
-    /** A batch ends there, behind all others. */
+    /** Records the end position of the newest batch. */
     void add(Place place, long position) {
         if (place.equals(Place.START)) {
             // The journal has become the initial state of a new cluster.
@@ -27,7 +27,7 @@ final class LogMarks {
         }
     }
 
-    /** The last batch that is known to end before a position, {@link Place#START} if none is. */
+    /** The last indexed batch that ends before a position, or {@link Place#START}. */
     Place lastBefore(long position) {
         Place found = Place.START;
         for (Mark mark : marks) {
@@ -39,7 +39,7 @@ final class LogMarks {
         return found;
     }
 
-    /** Where the last batch ends that is known and not behind a place; -1 if there is none. Those before are forgotten. */
+    /** Removes the entries up to and including a batch, and returns the end position of the last one, or -1. */
     long takeUpTo(Place place) {
         long position = -1;
         while (!marks.isEmpty() && marks.getFirst().place().compareTo(place) <= 0) {

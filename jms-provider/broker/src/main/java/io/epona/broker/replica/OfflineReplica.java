@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 
-/** The journal of a node that is not running, which takes batches without a broker. For one thread. */
+/** Applies batches to the journal of a stopped node, without a broker. Not thread-safe. */
 public final class OfflineReplica implements AutoCloseable {
     private final Progress progress = new Progress(view -> {}, new LogMarks(Integer.MAX_VALUE));
     private final SegmentJournal files;

@@ -5,9 +5,9 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Gathers the records that a leader has to tell. A batch begins with the leader's clock and the place up to which the log may
- * be dropped; then come records, each with the length of its body, its type and version in 4, 2 and 2 bytes, and the body. The
- * highest bit of the type says that the record ends its group.
+ * Encodes the leader's records for replication. A batch starts with the leader's time and the id of the batch up to
+ * which the log may be dropped. Each record follows as body length (4 bytes), type (2), version (2) and body. The
+ * highest bit of the type marks the end of a group.
  */
 final class OutgoingBatch {
     static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -22,7 +22,7 @@ final class OutgoingBatch {
 
     private final NioBuffer records = NioBuffer.growable(64 * 1024);
     private int length;
-    /** Up to the end of the last complete group. */
+    /** The length up to the end of the last complete group. */
     private int completeLength;
 
     void add(int type, int version, boolean endsGroup, DirectBuffer buffer, int offset, int bodyLength) {
@@ -35,7 +35,7 @@ final class OutgoingBatch {
         }
     }
 
-    /** Whether a group lacks its end. */
+    /** Whether the last group is incomplete. */
     boolean isGroupOpen() {
         return length != completeLength;
     }
@@ -52,9 +52,9 @@ final class OutgoingBatch {
     record Content(byte[] bytes, BatchLink link) {}
 
     /**
-     * Ends the batch, and begins the next.
+     * Completes the batch and starts a new one.
      *
-     * @param clusterId 0 if the effects version allows no {@link BatchLink} yet
+     * @param clusterId 0 if the effects version does not allow a {@link BatchLink} yet
      */
     Content take(long timeMs, Place dropped, long clusterId, long previousHash) {
         int recordsOffset = HEADER_LENGTH + (clusterId == 0 ? 0 : PREFIX_LENGTH + BatchLink.LENGTH);

@@ -1,8 +1,8 @@
 package io.epona.broker.replica;
 
 /**
- * Which batch of records: the term in which the broker began that made it, and its number among that broker's, from 1 on. All
- * nodes see batches in the order of their places.
+ * Identifies a replicated batch by its leader's term and its sequence number in that term, from 1. All nodes apply
+ * batches in this order.
  */
 public record Place(long term, long sequence) implements Comparable<Place> {
     /** Before all batches. */

@@ -12,7 +12,10 @@ import io.epona.journal.JournalSegment;
 import io.epona.journal.RecordView;
 import io.epona.journal.RecoveryHandler;
 
-/** How far a node's files reach. It hears what the journal recovers, and passes it on. */
+/**
+ * Tracks how far a node's journal has applied the Raft log. During recovery it consumes the replication records and
+ * passes the others on to the broker.
+ */
 final class Progress implements RecoveryHandler {
     private final RecoveryHandler broker;
     private final AgreedRecord agreed = new AgreedRecord();
@@ -67,13 +70,13 @@ final class Progress implements RecoveryHandler {
         return marks;
     }
 
-    /** Notes that a batch is complete, behind all of its records. */
+    /** Appends the commit record after the last record of a batch. */
     void complete(EffectSink files, JournalHead newHead) {
         head = newHead;
         marks.add(newHead.place(), agreed.write(files, newHead));
     }
 
-    /** Says the same in a checkpoint, before which the log is not read. */
+    /** Writes the commit record to a checkpoint, because recovery does not read the log before it. */
     void complete(CheckpointWriter checkpoint) {
         CheckpointSink sink = new CheckpointSink(checkpoint);
         agreed.write(sink, head);

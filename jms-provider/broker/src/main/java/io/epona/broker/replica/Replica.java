@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node of a cluster, over all its lives: it follows until it is elected, leads until it is deposed, and follows again.
- * Between two lives it holds up the agreement.
+ * Drives one cluster node through its roles: it is a follower until it is elected, the leader until it is deposed, and
+ * then a follower again. Each change back to follower reopens the journal; consensus callbacks block meanwhile.
  *
- * <p>Thread-safe. The agreement calls on a thread of its own; whoever starts a broker waits in {@link #open}.
+ * <p>Thread-safe. The consensus layer calls on its own thread; the thread that starts a broker waits in {@link #open}.
  */
 public final class Replica implements Agreement.Member, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Replica.class);
 
-    /** So long a leader that stops waits for the others to agree on the last that it has done. */
+    /** How long a stopping leader waits for its last proposals to be committed. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long SETTLE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -40,11 +40,11 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private Membership membership = Membership.OUT;
     private boolean isClosed;
     private Throwable failure;
-    /** Null unless the node follows. */
+    /** Null unless the node is a follower. */
     private Standby standby;
-    /** The term to lead as soon as the standby's owner has noticed. */
+    /** The term to lead once the thread in {@link #open} has woken up. */
     private long electedTerm = NOT_ELECTED;
-    /** Null unless the node leads. */
+    /** Null unless the node is the leader. */
     private volatile ReplicatedJournal leading;
 
     /** Null while the files are closed. */
@@ -53,7 +53,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private DurabilityListener broker;
     private Place place = Place.START;
     private int lossCount;
-    /** Where the files have to be synced to for the last snapshot, and how far they then reach in the Raft log. */
+    /** The journal position that must be fsynced for the last snapshot, and the matching Raft log position. */
     private long snapshotEnd;
 
     private long snapshotLogPosition;
@@ -78,11 +78,11 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     /**
-     * Opens this node's files and follows, until it is elected.
+     * Opens this node's journal and acts as a follower until it is elected.
      *
-     * @param onRecovered is given what is in the files, and then what is agreed
-     * @param listener hears how far the journal is agreed, and of the end of this node's leadership as of a failure
-     * @return the journal of the new leader
+     * @param onRecovered receives the journal's records, and then each committed record
+     * @param listener is notified of the commit position, and of the loss of leadership as a failure
+     * @return the new leader's journal
      */
     public Journal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
@@ -113,7 +113,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
         synchronized (this) {
             membership = Membership.ADMITTED;
-            // Of the files before a resync.
+            // These referred to the files before a resync.
             snapshotEnd = 0;
             snapshotLogPosition = 0;
             syncedLogPosition = 0;
@@ -121,9 +121,9 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     /**
-     * Has the next {@link #open} replace this node's files if their damage is what ended its broker.
+     * Requests a resync at the next {@link #open} if damaged files caused the broker's failure.
      *
-     * @return whether it will
+     * @return whether the node will resync
      */
     public boolean resyncAfter(Throwable brokerFailure) {
         for (Throwable cause = brokerFailure; cause != null; cause = cause.getCause()) {
@@ -147,7 +147,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         notifyAll();
     }
 
-    /** Hears of this node's files alone: that they are written, which ends backpressure, or cannot be. */
+    /** Listens to the local journal only: completed writes, which end backpressure, and failures. */
     private final class FilesListener implements DurabilityListener {
         @Override
         public void onDurable(long position) {
@@ -179,7 +179,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             }
             if (isOver()) {
                 throw new JournalOpenException(
-                        failure == null ? "node was stopped while it followed" : "node failed: cause=" + failure,
+                        failure == null ? "node was stopped while it was a follower" : "node failed: cause=" + failure,
                         failure);
             } else if (!isMember()) {
                 lossCount++;
@@ -192,7 +192,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             throw cannotJoin(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new JournalOpenException("interrupted while the node followed", e);
+            throw new JournalOpenException("interrupted while the node was a follower", e);
         } finally {
             standby = null;
             files = leading == null ? null : files;
@@ -217,7 +217,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         return agreement;
     }
 
-    /** What a broker on this node goes by. */
+    /** The clock for a broker on this node. */
     public EpochClock clock() {
         return clock;
     }
@@ -268,7 +268,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
     }
 
-    /** Waits while the node is between two lives; false if there is none to come. */
+    /** Waits until the journal is open, as follower or leader; returns false if the node has left the cluster. */
     private boolean awaitLife() {
         boolean wasInterrupted = false;
         while (standby == null && leading == null && isMember()) {
@@ -349,7 +349,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
     }
 
-    /** The leader's journal is being closed. */
+    /** Called when the leader's journal closes; waits for outstanding proposals. */
     private void release(ReplicatedJournal journal) {
         long startNs = System.nanoTime();
         while (!journal.isDeposed() && !journal.isSettled()) {
@@ -384,7 +384,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
     }
 
-    /** Leaves the cluster; whoever waits in {@link #open} gets an exception. */
+    /** Leaves the cluster; a thread waiting in {@link #open} gets an exception. */
     @Override
     public void close() {
         synchronized (this) {

@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The journal of the node that leads. Records get their positions and are in memory at once, as on a single node; durable is
- * what the nodes have agreed on, and nothing else reaches this node's files. Whatever is left when the leader is deposed never
- * happened.
+ * The leader's journal. Records get their positions and are readable at once, as on a single broker, but they count as
+ * durable only when committed by a quorum, and only committed records reach this node's files. Uncommitted records are
+ * discarded when the leader is deposed.
  */
 final class ReplicatedJournal implements Journal {
-    /** A leader that was silent for less than this is still the only one. */
+    /** A leader that paused for less than this cannot have been replaced. */
     private static final long CERTAIN_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final SegmentJournal files;
@@ -39,7 +39,7 @@ final class ReplicatedJournal implements Journal {
     private final Queue<Sealed> proposed = new ConcurrentLinkedQueue<>();
     private long sequence;
     private long lookedNs;
-    /** What has to be agreed before anything is handed out. */
+    /** The batch that must be committed before deliveries may continue. */
     private long doubtedSequence;
 
     private volatile long agreedSequence;
@@ -56,13 +56,13 @@ final class ReplicatedJournal implements Journal {
     private volatile boolean isDiskAwaited;
     private boolean isClosed;
 
-    /** A batch that was proposed, where it ends here, and the position in the Raft log that it records. */
+    /** A proposed batch, its end position in this journal, and the Raft log position that it records. */
     private record Sealed(long sequence, long end, long logPosition) {}
 
     /**
-     * Begins where a standby has come to.
+     * Continues from a follower's state.
      *
-     * @param onClose lets go of the journal before its files are closed
+     * @param onClose releases the journal before its files are closed
      */
     ReplicatedJournal(
             Standby standby,
@@ -106,7 +106,7 @@ final class ReplicatedJournal implements Journal {
         return files.commit(endsGroup);
     }
 
-    /** Proposes what was appended, whatever the level: a cluster knows one. */
+    /** Proposes the appended records. The level is ignored: a cluster has only one. */
     @Override
     public void flush(DurabilityLevel level) {
         if (!batch.isEmpty() && !batch.isGroupOpen()) {
@@ -128,7 +128,7 @@ final class ReplicatedJournal implements Journal {
         agreement.propose(place, content.bytes());
     }
 
-    /** The first leader that may write one chooses it. */
+    /** The first leader whose effects version allows a cluster id chooses it. */
     private long clusterId() {
         long known = progress.head().clusterId();
         boolean isDue = known == 0 && progress.effectsVersion() >= BatchLink.SINCE_VERSION;
@@ -136,14 +136,12 @@ final class ReplicatedJournal implements Journal {
     }
 
     /**
-     * Finds out whether this node still leads if it may have stood still:
-     *
+     * Confirms the leadership after a possible pause of the process, to prevent this stale read:
      * <ol>
-     *   <li>Its process is stopped, and the others elect another leader, which hands out a message.
-     *   <li>It goes on. Its clients have not missed it yet, and in its memory the message is still there.
+     * <li>The process is suspended. The others elect a new leader, which delivers a message.
+     * <li>The process resumes. Its clients are still connected, and the message is still in its memory.
      * </ol>
-     *
-     * Only a leader gets a batch agreed, be it an empty one.
+     * Only the current leader can commit a batch, even an empty one.
      */
     @Override
     public boolean mayHandOut() {
@@ -165,11 +163,11 @@ final class ReplicatedJournal implements Journal {
         return batch.isEmpty() && durablePosition == sealedPosition;
     }
 
-    /** The next batch that was proposed is agreed. Not called any more when the journal is being closed. */
+    /** The next proposed batch is committed. Not called once the journal is closing. */
     void onAgreed(Place place, long newLogPosition) {
         Sealed agreed = proposed.remove();
         if (place.term() != term || place.sequence() != agreed.sequence()) {
-            throw new IllegalStateException("another batch was agreed than proposed: agreed=" + place + " proposed="
+            throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + place + " proposed="
                     + agreed + " term=" + term);
         }
         logPosition = newLogPosition;
@@ -180,7 +178,9 @@ final class ReplicatedJournal implements Journal {
         listener.onDurable(agreed.end());
     }
 
-    /** Has the files synced as far as they are agreed; up to where. On the thread of {@link #onAgreed}. */
+    /**
+     * Requests an fsync of all committed records and returns their end position. On the thread of {@link #onAgreed}.
+     */
     long sync() {
         long position = durablePosition;
         files.writeTo(position, DurabilityLevel.FSYNC);
@@ -192,7 +192,7 @@ final class ReplicatedJournal implements Journal {
         return recordedLogPosition;
     }
 
-    /** Another node leads or will: the broker is to end. Any thread. */
+    /** Stops the broker, because another node is or will be the leader. Any thread. */
     void depose() {
         isDeposed = true;
         listener.onFailed(new LeadershipLostException());
@@ -202,7 +202,7 @@ final class ReplicatedJournal implements Journal {
         return isDeposed;
     }
 
-    /** Whether all that was proposed is agreed. Any thread. */
+    /** Whether all proposals are committed. Any thread. */
     boolean isSettled() {
         return proposed.isEmpty();
     }
@@ -310,7 +310,7 @@ final class ReplicatedJournal implements Journal {
         return files.isOldestRetained();
     }
 
-    /** The other nodes drop theirs when they hear of it with the next batch. */
+    /** Followers drop their segments when the next batch reports this. */
     @Override
     public void dropBefore(long position) {
         files.dropBefore(position);
@@ -367,7 +367,7 @@ final class ReplicatedJournal implements Journal {
         return files.maxRecordLength();
     }
 
-    /** Blocks until what was agreed is in the files. What was proposed and is not agreed is dropped. */
+    /** Blocks until the committed records are written. Uncommitted proposals are discarded. */
     @Override
     public synchronized void close() {
         if (!isClosed) {

@@ -1,6 +1,6 @@
 package io.epona.broker.replica;
 
-/** A node cannot go on with its own files. */
+/** A node's own files are unusable, so it must copy another node's. */
 public final class ResyncException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -14,8 +14,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A node that follows: what is agreed goes to its journal, and to the memory of a broker that has yet to begin. For that broker
- * it is a recovery that has not ended, so to take over takes no longer than to end it, however much there is.
+ * A follower: applies committed batches to its journal and to the memory of a broker that has not started yet. That
+ * broker sees an unfinished recovery, so a failover only has to finish it, whatever the size of the backlog.
  */
 final class Standby {
     private static final long PAUSE_NS = 1_000_000;
@@ -29,7 +29,7 @@ final class Standby {
     private final RecordView view = new RecordView();
     private final UncommittedTail tail;
 
-    /** @param clock hears what the leader's one says */
+    /** @param clock receives the leader's timestamps */
     Standby(Path directory, SegmentJournal files, RecoveryHandler broker, Progress progress, ClusterClock clock) {
         this.directory = directory;
         this.files = files;
@@ -47,7 +47,7 @@ final class Standby {
         return progress;
     }
 
-    /** Has the files synced; up to where. */
+    /** Requests an fsync and returns the position that it covers. */
     long sync() {
         files.flush(DurabilityLevel.FSYNC);
         return files.appendPosition();
@@ -98,7 +98,7 @@ final class Standby {
      */
     void onBatch(Place place, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (place.compareTo(progress.place()) <= 0) {
-            // A node that starts is told again what it has.
+            // After a restart, batches that the journal already has are delivered again.
             return;
         }
         while (files.isSaturated()) {
@@ -119,7 +119,7 @@ final class Standby {
             files.read(files.commit(batch.endsGroup()), view);
             broker.onRecord(view);
         }
-        // The leader has copied what is needed of it to the end of the log.
+        // The leader has already copied the live records of that range to the end of the log.
         long unneeded = progress.marks().takeUpTo(batch.dropped());
         if (unneeded >= 0) {
             LogStart.write(files, progress.effectsVersion(), unneeded);

@@ -1,2 +1,5 @@
-/** A broker whose journal is agreed on by several nodes: the one that leads serves, the others follow and take over. */
+/**
+ * Replication of the broker's journal: the leader serves clients, and followers apply its committed batches and take
+ * over on failover.
+ */
 package io.epona.broker.replica;

@@ -4,16 +4,16 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 
 /**
- * What becomes of messages that come back or expire.
+ * What happens to messages that are redelivered or expire.
  *
  * @param maxDeliveries how often a message is delivered before it is dead-lettered; 0 for no limit
- * @param redeliveryDelayMs how long a message that came back waits for its next delivery
- * @param redeliveryBackoff by what the delay is multiplied each time, at least 1
+ * @param redeliveryDelayMs the delay before the first redelivery
+ * @param redeliveryBackoff the factor by which the delay grows with each redelivery, at least 1
  * @param maxRedeliveryDelayMs the longest delay, before jitter
- * @param redeliveryJitter by which part of itself a delay is lengthened or shortened at random, 0 to 1
- * @param deadLetterQueue the queue for messages that were delivered too often, in which {@code *} stands for the name of the
- *     destination; empty to drop them
- * @param expiryQueue likewise for messages that have expired
+ * @param redeliveryJitter the fraction by which a delay is randomly lengthened or shortened, 0 to 1
+ * @param deadLetterQueue the dead-letter queue, in which {@code *} stands for the destination's name; empty to discard
+ *     such messages
+ * @param expiryQueue the queue for expired messages, in the same form
  */
 public record DeliveryPolicy(
         int maxDeliveries,
@@ -23,19 +23,19 @@ public record DeliveryPolicy(
         double redeliveryJitter,
         String deadLetterQueue,
         String expiryQueue) {
-    /** The most deliveries that can be asked for. */
+    /** The highest allowed {@code maxDeliveries}. */
     public static final int MAX_DELIVERIES = 65_535;
 
-    /** The longest delay that can be asked for: a year. */
+    /** The longest allowed delay: one year. */
     public static final long MAX_DELAY_MS = 31_536_000_000L;
 
-    /** The largest factor that a delay can grow by. */
+    /** The highest allowed {@code redeliveryBackoff}. */
     public static final double MAX_BACKOFF = 100;
 
     /** Stands for the name of the destination. */
     private static final char PLACE = '*';
 
-    /** Ten deliveries at once, then {@code DLQ.<name>}; what expires is dropped. */
+    /** Ten deliveries without delay, then {@code DLQ.<name>}; expired messages are discarded. */
     public static final DeliveryPolicy DEFAULT = new DeliveryPolicy(10, 0, 2, 60_000, 0.1, "DLQ.*", "");
 
     /** @throws IllegalArgumentException if a value is out of its range */
@@ -47,12 +47,12 @@ public record DeliveryPolicy(
         check("redeliveryJitter", redeliveryJitter, 0, 1);
     }
 
-    /** The queue for messages of a destination that were delivered too often, empty for none. */
+    /** The dead-letter queue of a destination, or an empty string. */
     public String deadLetterQueueOf(String destination) {
         return queueOf(deadLetterQueue, destination);
     }
 
-    /** The queue for messages of a destination that have expired, empty for none. */
+    /** The expiry queue of a destination, or an empty string. */
     public String expiryQueueOf(String destination) {
         return queueOf(expiryQueue, destination);
     }
@@ -64,7 +64,7 @@ public record DeliveryPolicy(
         return Utf8.truncate(name, Protocol.MAX_NAME_LENGTH);
     }
 
-    /** The destination whose messages go to a queue by a pattern of this policy; empty for any; null for none. */
+    /** The destination for which a pattern names this queue; an empty string for any destination, null for none. */
     static String sourceOf(String pattern, String queue) {
         int at = pattern.indexOf(PLACE);
         if (at < 0) {
@@ -76,10 +76,10 @@ public record DeliveryPolicy(
     }
 
     /**
-     * How long a message waits that came back, in milliseconds.
+     * The delay before a redelivery, in milliseconds.
      *
-     * @param deliveryCount how often it has been delivered, at least 1
-     * @param chance from 0 to 1, both the shortest and the longest delay being as likely as any other
+     * @param deliveryCount how often the message has been delivered, at least 1
+     * @param chance a uniformly distributed random number from 0 to 1, for the jitter
      */
     public long redeliveryDelayMs(int deliveryCount, double chance) {
         if (redeliveryDelayMs == 0) {
@@ -91,7 +91,7 @@ public record DeliveryPolicy(
     }
 
     private static void check(String key, double value, double min, double max) {
-        // Written so that a NaN is refused.
+        // Written so that NaN is rejected.
         if (!(value >= min && value <= max)) {
             throw new IllegalArgumentException(
                     "setting out of range: key=" + key + " value=" + value + " allowed=" + min + ".." + max);

@@ -4,25 +4,25 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * How much a queue, or each subscription to a topic, keeps. 0 is no limit.
+ * The capacity of a queue, or of each subscription to a topic. 0 means no limit.
  *
- * @param maxMessages how many messages, those in flight and delayed ones included
- * @param maxBytes of these messages, encoded
- * @param maxAgeMs how old the oldest message may be that does not wait for its time
- * @param atLimit what happens then
+ * @param maxMessages the number of messages, including in-flight and delayed ones
+ * @param maxBytes their total encoded size
+ * @param maxAgeMs the age of the oldest message that is not delayed
+ * @param atLimit the overflow policy
  */
 public record DestinationLimits(long maxMessages, long maxBytes, long maxAgeMs, AtLimit atLimit) {
-    /** The most that can be asked for, of messages and of bytes. */
+    /** The highest allowed {@code maxMessages} and {@code maxBytes}. */
     public static final long MAX_COUNT = 1L << 50;
 
     /** No limits. */
     public static final DestinationLimits NONE = new DestinationLimits(0, 0, 0, AtLimit.BLOCK);
 
-    /** What happens at a limit. */
+    /** The overflow policy. */
     public enum AtLimit {
-        /** Senders wait until there is room, or their time is up. */
+        /** Producers block until there is room or their send times out. */
         BLOCK("block"),
-        /** Senders are refused at once. */
+        /** Sends are rejected at once. */
         REFUSE("refuse"),
         /** The oldest messages are dropped. */
         DROP_OLDEST("dropOldest"),
@@ -35,12 +35,12 @@ public record DestinationLimits(long maxMessages, long maxBytes, long maxAgeMs, 
             this.label = label;
         }
 
-        /** As it is written in settings. */
+        /** The value in settings. */
         public String label() {
             return label;
         }
 
-        /** The one that is written like this. */
+        /** The policy with this label. */
         public static Optional<AtLimit> named(String label) {
             return Arrays.stream(values())
                     .filter(each -> each.label.equals(label))
@@ -56,12 +56,12 @@ public record DestinationLimits(long maxMessages, long maxBytes, long maxAgeMs, 
         }
     }
 
-    /** Whether there is any. */
+    /** Whether any limit is set. */
     public boolean isAny() {
         return (maxMessages | maxBytes | maxAgeMs) != 0;
     }
 
-    /** Whether a limit that is reached is a matter of the oldest messages, and not of senders. */
+    /** Whether a limit evicts the oldest messages instead of holding back producers. */
     public boolean isForOldest() {
         return isAny() && (atLimit == AtLimit.DROP_OLDEST || atLimit == AtLimit.DEAD_LETTER);
     }

@@ -12,20 +12,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What one destination was given for itself, by the keys of {@link DeliveryPolicy}, {@link DestinationLimits} and
- * {@link Retention}. It counts more than what is set for its name, which holds for all keys that are not here. Only single
- * destinations are paused.
+ * The properties set on one destination, with the keys of {@link DeliveryPolicy}, {@link DestinationLimits} and {@link
+ * Retention}. They override the rule that matches its name, key by key. A pause exists only as such a property.
  *
- * @param values by key, in the order of keys
+ * @param values sorted by key
  */
 public record DestinationProperties(SortedMap<String, String> values) {
-    /** Nothing: the policy for the name holds. */
+    /** No overrides. */
     public static final DestinationProperties NONE = new DestinationProperties(new TreeMap<>());
 
     private static final int MAX_TEXT_LENGTH = 1024;
     private static final String ANY_TEXT = "text of at most " + MAX_TEXT_LENGTH + " bytes without control characters";
 
-    /** How messages of the destination are found and followed, where something else holds for its name. */
+    /** Applies these properties over the tracking settings of the matching rule. */
     public Tracking over(Tracking tracking) {
         return isEmpty()
                 ? tracking
@@ -34,12 +33,12 @@ public record DestinationProperties(SortedMap<String, String> values) {
                         get(TRACE, tracking.trace().label()));
     }
 
-    /** Whether the destination says itself of which messages it is remembered who got them. */
+    /** Whether the destination overrides {@code trace}. */
     public boolean saysTrace() {
         return values.containsKey(TRACE);
     }
 
-    /** Who is paused: {@code senders}, {@code receivers} or {@code both}. */
+    /** What is paused: {@code senders}, {@code receivers} or {@code both}. */
     private static final String PAUSED = "paused";
 
     private static final String TRACE = "trace";
@@ -71,7 +70,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
             Map.entry(PAUSED, Key.oneOf(List.of(SENDERS, RECEIVERS, "both"))),
             Map.entry(PAUSE_REASON, Key.text()));
 
-    /** Which values a key takes. */
+    /** The allowed values of a key. */
     private record Key(String allowed, Predicate<String> accepts) {
         static Key whole(long max) {
             return new Key("0.." + max, text -> text.matches("\\d{1,18}") && Long.parseLong(text) <= max);
@@ -90,7 +89,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
 
         static Key names() {
             return new Key(
-                    "names of properties with commas between them",
+                    "comma-separated property names",
                     text -> text.getBytes(StandardCharsets.UTF_8).length <= Protocol.MAX_TEXT_LENGTH
                             && Tracking.areNames(text));
         }
@@ -103,7 +102,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
         }
     }
 
-    /** @throws IllegalArgumentException if there is no such key, or a value is not allowed, saying which are */
+    /** @throws IllegalArgumentException for an unknown key or an invalid value; the message lists what is allowed */
     public DestinationProperties {
         values.forEach(DestinationProperties::check);
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
@@ -126,16 +125,16 @@ public record DestinationProperties(SortedMap<String, String> values) {
         return key;
     }
 
-    /** Whether the destination was given nothing. */
+    /** Whether no property is set. */
     public boolean isEmpty() {
         return values.isEmpty();
     }
 
     /**
-     * These, changed.
+     * Returns a copy with changes applied.
      *
-     * @param changes by key; null takes the key back
-     * @throws IllegalArgumentException as of the constructor
+     * @param changes by key; a null value removes the key
+     * @throws IllegalArgumentException as the constructor does
      */
     public DestinationProperties with(Map<String, String> changes) {
         SortedMap<String, String> changed = new TreeMap<>(values);
@@ -150,7 +149,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
         return new DestinationProperties(changed);
     }
 
-    /** The policy of the destination, where another one holds for its name. */
+    /** Applies these properties over the delivery policy of the matching rule. */
     public DeliveryPolicy over(DeliveryPolicy policy) {
         return new DeliveryPolicy(
                 Integer.parseInt(get("maxDeliveries", policy.maxDeliveries())),
@@ -162,7 +161,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
                 get("expiryQueue", policy.expiryQueue()));
     }
 
-    /** How much the destination keeps, where other limits hold for its name. */
+    /** Applies these properties over the limits of the matching rule. */
     public DestinationLimits over(DestinationLimits limits) {
         if (isEmpty()) {
             return limits;
@@ -174,7 +173,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
                 AtLimit.named(get("atLimit", limits.atLimit().label())).orElseThrow());
     }
 
-    /** How long messages of the destination are kept for a replay, where something else holds for its name. */
+    /** Applies these properties over the retention of the matching rule. */
     public Retention over(Retention retention) {
         if (isEmpty()) {
             return retention;
@@ -184,32 +183,32 @@ public record DestinationProperties(SortedMap<String, String> values) {
                 Long.parseLong(get("retentionBytes", retention.bytes())));
     }
 
-    /** Who is paused: {@code senders}, {@code receivers}, {@code both}, or empty for nobody. */
+    /** What is paused: {@code senders}, {@code receivers}, {@code both}, or an empty string. */
     public String paused() {
         return get(PAUSED, "");
     }
 
-    /** Why they are; empty if nobody has said so. */
+    /** The reason given for the pause, or an empty string. */
     public String pauseReason() {
         return get(PAUSE_REASON, "");
     }
 
-    /** Whether nothing may be sent to the destination for the time being. */
+    /** Whether sending to the destination is paused. */
     public boolean isPausedForSenders() {
         return !paused().isEmpty() && !paused().equals(RECEIVERS);
     }
 
-    /** Whether the destination gives nothing away for the time being. */
+    /** Whether delivery from the destination is paused. */
     public boolean isPausedForReceivers() {
         return !paused().isEmpty() && !paused().equals(SENDERS);
     }
 
-    /** Whether one consumer alone gets messages of the queue, or of each subscription to the topic. */
+    /** Whether the queue, or each subscription to the topic, has a single active consumer. */
     public boolean isExclusive() {
         return values.getOrDefault("exclusive", "false").equals("true");
     }
 
-    /** The property by whose value a newer message takes the place of an older one that waits; empty for none. */
+    /** The message property that makes this a last-value queue, or an empty string. */
     public String lastValueKey() {
         return get("lastValueKey", "");
     }

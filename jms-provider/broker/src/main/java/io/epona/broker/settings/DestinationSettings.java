@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * Settings of queues and topics.
  *
- * @param isAutoCreated whether a destination that is used and does not exist is created
- * @param rules policies by patterns of names; the first whose pattern matches holds, else {@link DeliveryPolicy#DEFAULT}
+ * @param isAutoCreated whether a destination is created on first use
+ * @param rules rules by name pattern; the first match applies, and without one {@link DeliveryPolicy#DEFAULT}
  */
 public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     /** Destinations are created on first use, and have the default policy. */
@@ -16,10 +16,7 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     /** The queue to which the broker moves damaged messages. No rule applies to it. */
     public static final String QUARANTINE_QUEUE = "epona.quarantine";
 
-    /**
-     * A policy for the destinations of certain names, how much they keep, how long the log keeps what they had, and how that is
-     * found.
-     */
+    /** The delivery policy, limits, retention and tracking for the destinations that match a pattern. */
     public record Rule(
             NamePattern pattern,
             DeliveryPolicy policy,
@@ -31,7 +28,7 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
             this(pattern, policy, DestinationLimits.NONE, Retention.NONE);
         }
 
-        /** With the usual tracking. */
+        /** With default tracking. */
         public Rule(NamePattern pattern, DeliveryPolicy policy, DestinationLimits limits, Retention retention) {
             this(pattern, policy, limits, retention, Tracking.DEFAULT);
         }
@@ -42,28 +39,28 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         rules = List.copyOf(rules);
     }
 
-    /** These with or without creation on first use. */
+    /** Returns a copy with auto-creation turned on or off. */
     public DestinationSettings autoCreated(boolean isNowAutoCreated) {
         return new DestinationSettings(isNowAutoCreated, rules);
     }
 
-    /** These and one more rule, which comes last and sets no limits. */
+    /** Returns a copy with one more rule at the end, without limits. */
     public DestinationSettings with(String pattern, DeliveryPolicy policy) {
         return with(pattern, policy, DestinationLimits.NONE);
     }
 
-    /** These and one more rule, which comes last and retains nothing. */
+    /** Returns a copy with one more rule at the end, without retention. */
     public DestinationSettings with(String pattern, DeliveryPolicy policy, DestinationLimits limits) {
         return with(pattern, policy, limits, Retention.NONE);
     }
 
-    /** These and one more rule, which comes last, with the usual tracking. */
+    /** Returns a copy with one more rule at the end, with default tracking. */
     public DestinationSettings with(
             String pattern, DeliveryPolicy policy, DestinationLimits limits, Retention retention) {
         return with(pattern, policy, limits, retention, Tracking.DEFAULT);
     }
 
-    /** These and one more rule, which comes last. */
+    /** Returns a copy with one more rule at the end. */
     public DestinationSettings with(
             String pattern, DeliveryPolicy policy, DestinationLimits limits, Retention retention, Tracking tracking) {
         List<Rule> more = new ArrayList<>(rules);
@@ -71,7 +68,7 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         return new DestinationSettings(isAutoCreated, more);
     }
 
-    /** Whether some policy has messages given up to this queue. */
+    /** Whether any policy uses this queue as its dead-letter or expiry queue. */
     public boolean isForDeadLetters(String queue) {
         for (Rule rule : rules) {
             if (isForDeadLetters(queue, rule.policy())) {
@@ -114,19 +111,19 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         return rule == null ? DeliveryPolicy.DEFAULT : rule.policy();
     }
 
-    /** How much a destination keeps. */
+    /** The limits of a destination. */
     public DestinationLimits limits(String destination) {
         Rule rule = rule(destination);
         return rule == null ? DestinationLimits.NONE : rule.limits();
     }
 
-    /** How long the log keeps messages of a destination that nobody needs any more. */
+    /** How long the log retains a destination's consumed messages. */
     public Retention retention(String destination) {
         Rule rule = rule(destination);
         return rule == null ? Retention.NONE : rule.retention();
     }
 
-    /** How messages of a destination are found again, and followed. */
+    /** How a destination's messages are indexed and traced. */
     public Tracking tracking(String destination) {
         Rule rule = rule(destination);
         return rule == null ? Tracking.DEFAULT : rule.tracking();
@@ -134,7 +131,7 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
 
     private Rule rule(String destination) {
         if (destination.equals(QUARANTINE_QUEUE)) {
-            // A pattern with limits would evict what must not be deleted unasked.
+            // The limits of a wildcard rule must not evict quarantined messages.
             return null;
         }
         for (Rule rule : rules) {

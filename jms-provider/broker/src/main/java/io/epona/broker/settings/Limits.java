@@ -1,13 +1,13 @@
 package io.epona.broker.settings;
 
 /**
- * What a broker keeps and serves at most.
+ * Broker-wide limits.
  *
- * @param memory bytes of messages that are in memory only, beyond which they spill to the journal
- * @param producerWindow bytes that a session may send before the broker has dealt with them
- * @param transaction bytes of the messages of one transaction in progress that are in memory; what is more goes to the
- *     journal or, where there is none, is refused. 0 for 1 MiB or, where there is none, half of {@code memory}
- * @param connections how many clients are served at a time
+ * @param memory bytes of messages that are only in memory; beyond that they spill to the journal
+ * @param producerWindow bytes that a session may send before the broker has processed them
+ * @param transaction bytes that one open transaction keeps in memory; the excess spills to the journal, or is rejected
+ *     if there is none. 0 means 1 MiB, or half of {@code memory} without a journal
+ * @param connections the maximum number of client connections
  */
 public record Limits(long memory, long producerWindow, long transaction, int connections) {
     private static final long DEFAULT_WINDOW = 2 * 1024 * 1024;
@@ -17,10 +17,12 @@ public record Limits(long memory, long producerWindow, long transaction, int con
 
     private static final int MIN_OUTCOMES = 1_000;
     private static final int MAX_OUTCOMES = 1_000_000;
-    /** Of what messages may take, for each outcome; that takes about a quarter of it. */
+    /**
+     * One transaction outcome is remembered per this many bytes of {@code memory}; it takes about a quarter of that.
+     */
     private static final int MEMORY_PER_OUTCOME = 1024;
 
-    /** @throws IllegalArgumentException if one is not allowed */
+    /** @throws IllegalArgumentException if a value is out of its range */
     public Limits {
         if (memory <= 0 || producerWindow <= 0 || transaction < 0 || connections <= 0) {
             throw new IllegalArgumentException("limits must be positive: memory=" + memory + " producerWindow="
@@ -34,7 +36,7 @@ public record Limits(long memory, long producerWindow, long transaction, int con
         return new Limits(memory, DEFAULT_WINDOW, 0, DEFAULT_CONNECTIONS);
     }
 
-    /** The same with another limit of one transaction. */
+    /** Returns a copy with another transaction limit. */
     public Limits withTransaction(long bytes) {
         return new Limits(memory, producerWindow, bytes, connections);
     }
@@ -47,7 +49,7 @@ public record Limits(long memory, long producerWindow, long transaction, int con
         return hasJournal ? DEFAULT_TRANSACTION : memory / 2;
     }
 
-    /** How many outcomes of distributed transactions are remembered at most. */
+    /** The maximum number of remembered XA transaction outcomes. */
     public int outcomes() {
         return (int) Math.max(MIN_OUTCOMES, Math.min(MAX_OUTCOMES, memory / MEMORY_PER_OUTCOME));
     }

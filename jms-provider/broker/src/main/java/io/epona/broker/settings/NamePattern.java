@@ -3,8 +3,8 @@ package io.epona.broker.settings;
 import io.epona.protocol.Wildcards;
 
 /**
- * A pattern for names of destinations, which are words with dots between them: {@code *} stands for one word, {@code #} for
- * any number of words, none included. Any other word stands for itself. {@code orders.#} is {@code orders} and all below it.
+ * A wildcard pattern for destination names, which are dot-separated words: {@code *} matches one word, {@code #} zero
+ * or more, and any other word itself. {@code orders.#} matches {@code orders} and everything below it.
  */
 public final class NamePattern {
     private final String text;
@@ -15,38 +15,38 @@ public final class NamePattern {
         this.words = Wildcards.words(text);
     }
 
-    /** A pattern of this text; any text is one. */
+    /** Parses a pattern; every string is valid. */
     public static NamePattern of(String text) {
         return new NamePattern(text);
     }
 
-    /** Whether a name is a pattern for more than itself. */
+    /** Whether a name contains a wildcard. */
     public static boolean isPattern(String name) {
         return Wildcards.isPattern(name);
     }
 
-    /** The text it was made of. */
+    /** The pattern as it was written. */
     public String text() {
         return text;
     }
 
-    /** Whether it stands for this name. */
+    /** Whether the pattern matches a name. */
     public boolean matches(String name) {
         return matches(Wildcards.words(name), false);
     }
 
     /**
-     * Whether it stands for every name that another pattern stands for. It may say no where that is hard to see, as with
-     * {@code *.#} and {@code #.*}, but never yes where it is not so.
+     * Whether this pattern matches every name that another one matches. Conservative: it may return false in hard
+     * cases, such as {@code *.#} and {@code #.*}, but never wrongly returns true.
      */
     public boolean covers(String pattern) {
         return matches(Wildcards.words(pattern), true);
     }
 
-    /** Whether there may be a name for which it and another pattern stand both. */
+    /** Whether some name could match both this pattern and another one. */
     public boolean overlaps(String pattern) {
         String[] other = Wildcards.words(pattern);
-        // Whether the words from here on have a name in common with those of the other pattern from its index on.
+        // Element j: whether this pattern from word i on and the other from word j on match a common name.
         boolean[] isCommon = new boolean[other.length + 1];
         for (int i = words.length; i >= 0; i--) {
             boolean[] isCommonBehind = isCommon;
@@ -71,7 +71,7 @@ public final class NamePattern {
     }
 
     private boolean matches(String[] other, boolean isPattern) {
-        // Where the last # began to stand for words, to let it stand for one more when what follows does not fit.
+        // Backtracking state: where the last # started, so that it can absorb one more word if the rest does not match.
         int anyAt = -1;
         int anyEnd = 0;
         int at = 0;

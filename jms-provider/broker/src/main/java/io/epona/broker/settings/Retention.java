@@ -1,13 +1,13 @@
 package io.epona.broker.settings;
 
 /**
- * How long the log keeps messages that nobody needs any more, so that they can be replayed.
+ * How long the log retains consumed messages for replay.
  *
- * @param ms how long; 0: whatever their age, as long as {@code bytes} allows it
- * @param bytes how long the part of the log may be that is kept for them, with all that is in it; 0: no limit
+ * @param ms the maximum age; 0 for no limit other than {@code bytes}
+ * @param bytes the maximum size of the retained log, including the records of other destinations; 0 for no limit
  */
 public record Retention(long ms, long bytes) {
-    /** Not at all. */
+    /** No retention. */
     public static final Retention NONE = new Retention(0, 0);
 
     /** @throws IllegalArgumentException if a value is negative */
@@ -17,16 +17,16 @@ public record Retention(long ms, long bytes) {
         }
     }
 
-    /** Whether anything is kept. */
+    /** Whether retention is enabled. */
     public boolean isAny() {
         return (ms | bytes) != 0;
     }
 
     /**
-     * Whether a part of the log is kept.
+     * Whether a log segment is still retained.
      *
-     * @param ageMs of the last that is in it
-     * @param distance from its end to that of the log
+     * @param ageMs the age of its newest record
+     * @param distance the bytes between its end and the end of the log
      */
     public boolean keeps(long ageMs, long distance) {
         return isAny() && (ms == 0 || ageMs < ms) && (bytes == 0 || distance < bytes);

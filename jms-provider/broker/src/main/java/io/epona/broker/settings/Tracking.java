@@ -5,25 +5,25 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How messages of a destination can be found again, and followed.
+ * How a destination's messages are indexed and traced.
  *
- * @param indexedProperties the names of properties by which they are found without reading the log
- * @param trace whether the broker remembers for a while who got them
+ * @param indexedProperties the message properties that are indexed for search
+ * @param trace whether the broker remembers for a while which consumer received a message
  */
 public record Tracking(List<String> indexedProperties, Trace trace) {
-    /** They are found by their ids alone, and it is remembered who got them. */
+    /** Only message ids are indexed, and all deliveries are traced. */
     public static final Tracking DEFAULT = new Tracking(List.of(), Trace.ON);
 
-    /** Of which messages it is remembered who got them. */
+    /** Which deliveries are traced. */
     public enum Trace {
-        /** Of all. */
+        /** All. */
         ON,
-        /** Of one in a hundred. */
+        /** One message in a hundred. */
         SAMPLED,
-        /** Of none. */
+        /** None. */
         OFF;
 
-        /** As it is written in settings. */
+        /** The value in settings. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -36,26 +36,26 @@ public record Tracking(List<String> indexedProperties, Trace trace) {
 
     private static final String SEPARATOR = ",";
 
-    /** @throws IllegalArgumentException if one cannot be the name of a property */
+    /** @throws IllegalArgumentException if a property name is invalid */
     public Tracking {
         indexedProperties = List.copyOf(indexedProperties);
         for (String name : indexedProperties) {
             if (!isName(name)) {
-                throw new IllegalArgumentException("not the name of a property: name=" + name);
+                throw new IllegalArgumentException("invalid property name: name=" + name);
             }
         }
     }
 
-    /** Whether a text is names of properties with commas between them, or empty. */
+    /** Whether a string is empty or a comma-separated list of valid property names. */
     public static boolean areNames(String text) {
         return split(text).stream().allMatch(Tracking::isName);
     }
 
     /**
-     * What settings say.
+     * Parses the values of the settings.
      *
      * @param trace one of the labels
-     * @throws IllegalArgumentException if it is none, or the names are none
+     * @throws IllegalArgumentException if the label or a name is invalid
      */
     public static Tracking of(String names, String trace) {
         return new Tracking(split(names), Trace.valueOf(trace.toUpperCase(Locale.ROOT)));
@@ -67,7 +67,7 @@ public record Tracking(List<String> indexedProperties, Trace trace) {
                 : Arrays.stream(text.split(SEPARATOR, -1)).map(String::strip).toList();
     }
 
-    /** Names as Jakarta Messaging has them; those of header fields are none. */
+    /** Property names as Jakarta Messaging defines them; header fields are excluded. */
     private static boolean isName(String text) {
         boolean isHeader = text.startsWith("JMS") && !text.startsWith("JMSX") && !text.startsWith("JMS_");
         return !text.isEmpty()
@@ -76,7 +76,7 @@ public record Tracking(List<String> indexedProperties, Trace trace) {
                 && text.codePoints().allMatch(Character::isJavaIdentifierPart);
     }
 
-    /** The names with commas between them. */
+    /** The names, comma-separated. */
     String names() {
         return String.join(SEPARATOR, indexedProperties);
     }

@@ -1,5 +1,4 @@
 /**
- * Settings that both the builder of a broker and its core know. All of it is immutable, for any thread, and checks its values
- * when it is made.
+ * Broker and destination settings. All types are immutable and thread-safe, and validate their values on construction.
  */
 package io.epona.broker.settings;

@@ -35,7 +35,9 @@ final class Hashing {
         }
     }
 
-    /** The same password typed on another keyboard may be composed of other characters; SASLprep makes them one by NFKC. */
+    /**
+     * The same password may be composed of different code points on another keyboard; SASLprep normalizes it with NFKC.
+     */
     private static char[] normalized(char[] password) {
         return Normalizer.normalize(CharBuffer.wrap(password), Normalizer.Form.NFKC)
                 .toCharArray();
@@ -68,6 +70,6 @@ final class Hashing {
     }
 
     private static IllegalStateException missing(GeneralSecurityException e) {
-        return new IllegalStateException("this Java lacks what every Java must have: " + e.getMessage(), e);
+        return new IllegalStateException("this JVM lacks a mandatory algorithm: " + e.getMessage(), e);
     }
 }

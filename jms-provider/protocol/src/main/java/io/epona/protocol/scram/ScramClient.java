@@ -3,14 +3,14 @@ package io.epona.protocol.scram;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/** The client's side of one attempt: {@link #first}, then {@link #proof}, then {@link #checkServer}. */
+/** The client side of one SCRAM exchange: {@link #first}, then {@link #proof}, then {@link #checkServer}. */
 public final class ScramClient {
     private final String firstBare;
     private final String nonce;
     private String authMessage;
     private byte[] serverKey;
 
-    /** An attempt for a user. */
+    /** Starts an exchange for a user. */
     public ScramClient(String user) {
         this(user, ScramFields.newNonce());
     }
@@ -20,12 +20,12 @@ public final class ScramClient {
         firstBare = "n=" + ScramFields.escaped(user) + ",r=" + nonce;
     }
 
-    /** The first message to the server. */
+    /** The client-first message. */
     public String first() {
         return ScramFields.GS2_HEADER + firstBare;
     }
 
-    /** Derives the keys of the user's password from a salt and a number of iterations; it may remember them. */
+    /** Derives the keys from the user's password, a salt and an iteration count; it may cache them. */
     @FunctionalInterface
     public interface KeySource {
         /** The keys. */
@@ -33,10 +33,10 @@ public final class ScramClient {
     }
 
     /**
-     * Answers the server's challenge. As slow as the keys are.
+     * Computes the client-final message. Slow unless the keys are cached.
      *
-     * @throws ScramException if the challenge is not one; or if it asks for so few iterations that an impostor could guess
-     *     the password from the answer, or for so many that it would keep this machine busy
+     * @throws ScramException if the challenge is malformed, or its iteration count is so low that an impostor could
+     *     brute-force the password, or so high that it would tie up this machine
      */
     public String proof(String challenge, KeySource source) throws ScramException {
         String fullNonce = ScramFields.value(challenge, 0, 'r');
@@ -63,7 +63,7 @@ public final class ScramClient {
         return iterations;
     }
 
-    /** @throws ScramException if the server does not know the password either: it is not the one it seems to be */
+    /** @throws ScramException if the server's signature is wrong, so that it may be an impostor */
     public void checkServer(String serverFinal) throws ScramException {
         byte[] signature = ScramFields.bytes(ScramFields.value(serverFinal, 0, 'v'), 'v');
         if (serverKey == null || !MessageDigest.isEqual(signature, Hashing.hmac(serverKey, authMessage))) {

@@ -4,14 +4,14 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * Verifiers for users that do not exist. A user always has the same one, so that asking twice does not tell; no password
- * fits. Thread-safe.
+ * Fake verifiers for unknown users, which prevent user enumeration. A name always gets the same one, and no password
+ * matches it. Thread-safe.
  */
 public final class ScramDecoys {
     private final byte[] secret = new byte[Hashing.LENGTH];
     private final int iterations;
 
-    /** @param iterations those that real users have */
+    /** @param iterations the iteration count of real users */
     public ScramDecoys(int iterations) {
         new SecureRandom().nextBytes(secret);
         this.iterations = iterations;
@@ -20,7 +20,7 @@ public final class ScramDecoys {
     /** The verifier of an unknown user. */
     public ScramVerifier of(String user) {
         byte[] salt = Arrays.copyOf(Hashing.hmac(secret, "salt " + user), ScramVerifier.SALT_LENGTH);
-        // The key whose hash this is, is not known to anybody.
+        // Nobody knows the key that has this hash.
         return new ScramVerifier(iterations, salt, Hashing.hmac(secret, "stored " + user), new byte[Hashing.LENGTH]);
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.protocol.scram;
 
-/** A message of the other side has not the form it must have, or proves nothing. Its text holds no secret. */
+/** The peer's SCRAM message is malformed or its proof is invalid. The exception's text contains no secret. */
 public final class ScramException extends Exception {
     private static final long serialVersionUID = 1L;
 

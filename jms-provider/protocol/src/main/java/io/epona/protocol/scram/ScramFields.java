@@ -3,7 +3,7 @@ package io.epona.protocol.scram;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** The text of the messages: attributes with a letter each, with commas between them. */
+/** Parses and formats SCRAM messages: comma-separated attributes with one-letter names. */
 final class ScramFields {
     /** No channel binding, no other identity than the user's. */
     static final String GS2_HEADER = "n,,";
@@ -18,7 +18,7 @@ final class ScramFields {
         return Base64.getEncoder().encodeToString(random);
     }
 
-    /** The value of an attribute that must stand at this place. */
+    /** The value of an attribute that must be at this index. */
     static String value(String message, int place, char attribute) throws ScramException {
         String[] fields = message.split(",", -1);
         if (place >= fields.length || !fields[place].startsWith(attribute + "=") || fields[place].length() == 2) {

@@ -1,6 +1,6 @@
 package io.epona.protocol.scram;
 
-/** What a client needs of a password, and a server's salt and iterations, to prove that it knows it. As secret as these. */
+/** The client and server keys derived from a password, salt and iteration count. As secret as the password. */
 public final class ScramKeys {
     private final byte[] clientKey;
     private final byte[] serverKey;
@@ -10,7 +10,7 @@ public final class ScramKeys {
         this.serverKey = serverKey;
     }
 
-    /** Derives them, which takes a while: milliseconds for thousands of iterations. */
+    /** Derives the keys, which takes milliseconds for thousands of iterations. */
     public static ScramKeys derive(char[] password, byte[] salt, int iterations) {
         byte[] salted = Hashing.salted(password, salt, iterations);
         return new ScramKeys(Hashing.hmac(salted, "Client Key"), Hashing.hmac(salted, "Server Key"));

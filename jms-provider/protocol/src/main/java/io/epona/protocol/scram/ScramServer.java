@@ -3,7 +3,7 @@ package io.epona.protocol.scram;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/** The server's side of one attempt: {@link #begin}, then {@link #challenge}, then {@link #check}. */
+/** The server side of one SCRAM exchange: {@link #begin}, then {@link #challenge}, then {@link #check}. */
 public final class ScramServer {
     private final String user;
     private final String clientFirstBare;
@@ -17,7 +17,7 @@ public final class ScramServer {
         this.nonce = nonce;
     }
 
-    /** @throws ScramException if that is no first message of a client */
+    /** @throws ScramException if the client-first message is malformed */
     public static ScramServer begin(String clientFirst) throws ScramException {
         return begin(clientFirst, ScramFields.newNonce());
     }
@@ -31,12 +31,12 @@ public final class ScramServer {
         return new ScramServer(user, bare, ScramFields.value(bare, 1, 'r') + serverNonce);
     }
 
-    /** Who the client says it is. */
+    /** The user name that the client claims. */
     public String user() {
         return user;
     }
 
-    /** Asks the client to prove that it knows the password; for an unknown user, with a verifier that nothing fits. */
+    /** Creates the server-first message. For an unknown user, pass a decoy verifier. */
     public String challenge(ScramVerifier known) {
         verifier = known;
         challenge = "r=" + nonce + ",s=" + ScramFields.base64(known.salt()) + ",i=" + known.iterations();
@@ -44,10 +44,10 @@ public final class ScramServer {
     }
 
     /**
-     * Checks the proof.
+     * Verifies the client's proof.
      *
-     * @return the last message to the client, which proves that the server knows the user; null if the password is wrong
-     * @throws ScramException if that is no proof at all
+     * @return the server-final message, which authenticates the server; null if the password is wrong
+     * @throws ScramException if the client-final message is malformed
      */
     public String check(String clientFinal) throws ScramException {
         String binding = ScramFields.value(clientFinal, 0, 'c');

@@ -7,18 +7,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a server keeps of a password: enough to check a proof, not enough to make one. Immutable, for any thread.
+ * What a server stores of a password: enough to verify a proof, but not to create one. Immutable.
  *
- * <p>As text it is {@code SCRAM-SHA-256$iterations:salt$storedKey:serverKey}, the last three in Base64.
+ * <p>Its text form is {@code SCRAM-SHA-256$iterations:salt$storedKey:serverKey}, the last three in Base64.
  */
 public final class ScramVerifier {
-    /** RFC 7677 asks for no fewer. */
+    /** The minimum of RFC 7677. */
     public static final int MIN_ITERATIONS = 4_096;
 
     /** More would keep an honest client busy for too long. */
     public static final int MAX_ITERATIONS = 1_000_000;
 
-    /** A compromise: some milliseconds for a client, some weeks for a guesser with a list of words. */
+    /** A compromise: milliseconds for a client, weeks for a dictionary attack. */
     public static final int DEFAULT_ITERATIONS = 20_000;
 
     static final int SALT_LENGTH = 16;
@@ -38,7 +38,7 @@ public final class ScramVerifier {
         this.serverKey = serverKey;
     }
 
-    /** Makes one for a password, with a random salt. */
+    /** Creates a verifier with a random salt. */
     public static ScramVerifier of(char[] password, int iterations) {
         if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
             throw new IllegalArgumentException("iterations out of range: iterations=" + iterations + " allowed="
@@ -55,9 +55,9 @@ public final class ScramVerifier {
     }
 
     /**
-     * Reads one from its text.
+     * Parses the text form.
      *
-     * @throws IllegalArgumentException if it has not that form; its message does not contain the text
+     * @throws IllegalArgumentException if it is malformed; the message does not quote the text
      */
     public static ScramVerifier parse(String text) {
         Matcher matcher = FORM.matcher(text);
@@ -92,7 +92,7 @@ public final class ScramVerifier {
         return MessageDigest.isEqual(storedKey, of(password, salt, iterations).storedKey);
     }
 
-    /** How slow it is to try a password. */
+    /** The iteration count, which sets the cost of trying a password. */
     public int iterations() {
         return iterations;
     }

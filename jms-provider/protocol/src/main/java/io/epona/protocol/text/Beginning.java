@@ -4,17 +4,17 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where in the past of a topic a subscription begins.
+ * The start position of a subscription in a topic's history.
  *
- * @param position as frames have it: the number of a message, which is when it came in microseconds since 1970; negative for
- *     so many microseconds ago; {@link #OLDEST} or {@link #NOW}
- * @param messageId of the first message, whose number has yet to be found; null for none
+ * @param position as encoded in frames: a message number, which is its arrival time in microseconds since 1970; a
+ *     negative age in microseconds; {@link #OLDEST}; or {@link #NOW}
+ * @param messageId the id of the first message, to be resolved to its number; null for none
  */
 public record Beginning(long position, String messageId) {
-    /** With the next message that comes. */
+    /** Start with the next new message. */
     public static final long NOW = 0;
 
-    /** With the oldest message that there is. */
+    /** Start with the oldest retained message. */
     public static final long OLDEST = 1;
 
     private static final String ID_PREFIX = "ID:";
@@ -23,9 +23,9 @@ public record Beginning(long position, String messageId) {
     public static final Beginning AT_END = new Beginning(NOW, null);
 
     /**
-     * Reads {@code start}, {@code end}, a time, an age such as {@code -2h}, or the id of a message.
+     * Parses {@code start}, {@code end}, a timestamp, an age such as {@code -2h}, or a message id.
      *
-     * @throws IllegalArgumentException if it is none of these, saying what they look like
+     * @throws IllegalArgumentException if it is none of these; the message lists the forms
      */
     public static Beginning parse(String text) {
         if (text.equals("end")) {
@@ -36,7 +36,7 @@ public record Beginning(long position, String messageId) {
             return new Beginning(NOW, text);
         }
         try {
-            // Seen from 1970, an age is a time before that: it is negative.
+            // Relative to the epoch, an age parses to a negative time.
             long micros = TimeUnit.MILLISECONDS.toMicros(
                     PastTime.parse(text, Instant.EPOCH).toEpochMilli());
             return new Beginning(text.startsWith("-") ? micros : Math.max(OLDEST + 1, micros), null);

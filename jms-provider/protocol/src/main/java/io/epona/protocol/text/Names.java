@@ -2,11 +2,11 @@ package io.epona.protocol.text;
 
 import io.epona.protocol.Protocol;
 
-/** What a name of a destination, a subscription or a client can be: people and logs have to show it, and frames to hold it. */
+/** Validates destination, subscription and client names, which must be printable and fit into a frame. */
 public final class Names {
     private Names() {}
 
-    /** What is wrong with a name, null if nothing is. */
+    /** Describes what is wrong with a name, or returns null if it is valid. */
     public static String fault(String name) {
         String fault = faultOfLength(name);
         for (int i = 0; fault == null && i < name.length(); i++) {
@@ -17,7 +17,7 @@ public final class Names {
         return fault;
     }
 
-    /** Likewise, but control characters are allowed. */
+    /** As {@link #fault}, but allows control characters. */
     public static String faultOfLength(String name) {
         if (name == null || name.isEmpty()) {
             return "is missing: name=" + name;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads times as people write them: {@code 2026-12-19T10:00:00Z}, or {@code -2h} for two hours ago. */
+/** Parses a timestamp such as {@code 2026-12-19T10:00:00Z}, or an age such as {@code -2h} for two hours ago. */
 public final class PastTime {
     private static final Pattern AGO = Pattern.compile("-(\\d{1,9})([smhd])");
     private static final Map<String, ChronoUnit> UNITS =
@@ -17,7 +17,7 @@ public final class PastTime {
 
     private PastTime() {}
 
-    /** @throws IllegalArgumentException if it is no time, saying what one looks like */
+    /** @throws IllegalArgumentException if the text is neither; the message lists the forms */
     public static Instant parse(String text, Instant now) {
         Matcher ago = AGO.matcher(text);
         try {

@@ -13,9 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The lines of a text that a person has saved: in UTF-8 or UTF-16, with a byte-order mark, as Notepad and PowerShell write
- * it, or without. What an old code page may have written is refused, since nobody can tell which one it was. Takes no more
- * from the stream than has come, so that somebody can be typing it. Not thread-safe.
+ * Reads the lines of a user's text file in UTF-8 or UTF-16, with or without the byte-order mark that Notepad and
+ * PowerShell write. Legacy code pages are rejected, because they cannot be identified. Reads only what is available, so
+ * it also works on an interactive stream. Not thread-safe.
  */
 public final class TextLines implements Closeable {
     private static final int END = -1;
@@ -37,7 +37,7 @@ public final class TextLines implements Closeable {
     private long number;
     private boolean isAfterReturn;
 
-    /** @param source for the text of exceptions: {@code file=users.txt} */
+    /** @param source describes the input in exceptions, such as {@code file=users.txt} */
     public TextLines(InputStream input, String source) {
         this.input = input;
         this.source = source;
@@ -60,9 +60,9 @@ public final class TextLines implements Closeable {
     }
 
     /**
-     * The next line without its end, null if there is none.
+     * The next line without its terminator, or null at the end.
      *
-     * @throws UTFDataFormatException if it is neither UTF-8 nor UTF-16, naming the line
+     * @throws UTFDataFormatException if it is neither UTF-8 nor UTF-16; the message names the line
      */
     public String next() throws IOException {
         if (charset == null) {
@@ -102,7 +102,7 @@ public final class TextLines implements Closeable {
                 "text is not " + charset + ", save it as UTF-8: " + source + " line=" + number);
     }
 
-    /** A byte, in UTF-16 two; as the text has them but for the order, which is always that of the network. */
+    /** Reads one code unit: a byte in UTF-8, or two bytes in UTF-16. */
     private int read() throws IOException {
         if (!require(1)) {
             return END;
@@ -131,8 +131,8 @@ public final class TextLines implements Closeable {
     }
 
     /**
-     * UTF-16 begins with its mark or, as nearly all text does, with an ASCII character, half of which is a zero. Waits for a
-     * second byte only if the first one is no line end.
+     * UTF-16 starts with a byte-order mark or, nearly always, with an ASCII character, one of whose bytes is zero.
+     * Waits for a second byte only if the first is not a newline.
      */
     private Charset detect() throws IOException {
         if (!require(1) || buffer[position] == '\n' || !require(2)) {
@@ -148,7 +148,7 @@ public final class TextLines implements Closeable {
         return isHigh ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
     }
 
-    /** Blocks until there are so many bytes at the position; false if the text ends before. */
+    /** Blocks until this many bytes are buffered; returns false if the input ends first. */
     private boolean require(int count) throws IOException {
         if (limit - position >= count) {
             return true;

@@ -5,13 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Text as it travels and is stored: UTF-8. A Java string may also hold half of a surrogate pair, which UTF-8 has no place
- * for and the JDK replaces by {@code '?'}. Here it gets the three bytes that its number would have as a character, so that
- * it comes back as it was. Whoever does not know that form reads U+FFFD instead.
+ * Lossless UTF-8 for strings on the wire and in the journal. The JDK replaces an unpaired surrogate with {@code '?'};
+ * this class encodes it in three bytes like any other code point (WTF-8), so that it round-trips. Other decoders read
+ * U+FFFD instead.
  */
 public final class Utf8 {
     private static final char REPLACEMENT = '\uFFFD';
-    /** The first byte of each half; its second one is at least {@link #HALF_SECOND}, which no character has after this. */
+    /**
+     * The first byte of an encoded surrogate. The second is at least {@link #HALF_SECOND}, which valid UTF-8 never has
+     * there.
+     */
     private static final byte HALF_FIRST = (byte) 0xED;
 
     private static final int HALF_SECOND = 0xA0;
@@ -19,15 +22,12 @@ public final class Utf8 {
 
     private Utf8() {}
 
-    /** The bytes of a text. */
+    /** Encodes a string. */
     public static byte[] encode(String text) {
         return isWhole(text) ? text.getBytes(StandardCharsets.UTF_8) : encodeHalves(text);
     }
 
-    /**
-     * Whether every surrogate stands in a pair. For a string that the JVM keeps in one byte a character, the compiler sees
-     * that there are none, and nothing is left of the loop.
-     */
+    /** Whether all surrogates are paired. For a Latin-1 string the JIT compiler eliminates the loop. */
     public static boolean isWhole(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
@@ -40,7 +40,7 @@ public final class Utf8 {
         return true;
     }
 
-    /** Whether a surrogate, which does not end a pair, begins none either. */
+    /** Whether a surrogate that does not end a pair is unpaired. */
     private static boolean isHalf(String text, int index) {
         boolean isPair =
                 index + 1 < text.length() && Character.isSurrogatePair(text.charAt(index), text.charAt(index + 1));
@@ -86,18 +86,18 @@ public final class Utf8 {
         return text.substring(0, index);
     }
 
-    /** The text of bytes; U+FFFD stands for what is none. */
+    /** Decodes bytes; malformed input becomes U+FFFD. */
     public static String decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length);
     }
 
-    /** The text of bytes; U+FFFD stands for what is none. */
+    /** Decodes a range of bytes; malformed input becomes U+FFFD. */
     public static String decode(byte[] bytes, int offset, int length) {
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
         return text.indexOf(REPLACEMENT) < 0 ? text : decodeHalves(bytes, offset, length);
     }
 
-    /** The text of bytes, null if they are not exactly what {@link #encode} makes of one. */
+    /** Decodes bytes, or returns null unless {@link #encode} would produce exactly these. */
     public static String decodeExactly(byte[] bytes) {
         String text = decode(bytes);
         return Arrays.equals(bytes, encode(text)) ? text : null;

@@ -1,5 +1,5 @@
 /**
- * How text is written: {@link io.epona.protocol.text.Utf8} for what travels and is stored, {@link
- * io.epona.protocol.text.TextLines} for the files of people. No thread owns anything here.
+ * Text encoding and parsing: {@link io.epona.protocol.text.Utf8} for the wire and the journal, {@link
+ * io.epona.protocol.text.TextLines} for users' files. No state here belongs to a thread.
  */
 package io.epona.protocol.text;

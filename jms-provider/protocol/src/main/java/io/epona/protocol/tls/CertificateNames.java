@@ -11,9 +11,9 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** What a certificate calls its owner. */
+/** Extracts the subject's names from a certificate. */
 public final class CertificateNames {
-    /** Of the alternative names: e-mail, host, URI, address. The others are not text. */
+    /** The subject alternative name types that are text: e-mail, DNS, URI and IP address. */
     private static final Set<Integer> TEXTS = Set.of(1, 2, 6, 7);
 
     private static final Set<Integer> HOSTS = Set.of(2, 7);
@@ -52,7 +52,7 @@ public final class CertificateNames {
                 }
             }
         } catch (InvalidNameException | CertificateParsingException e) {
-            // What could be read of it still counts: the certificate has been accepted.
+            // The certificate was already accepted, so the names read so far still count.
             return List.copyOf(names);
         }
         return List.copyOf(names);

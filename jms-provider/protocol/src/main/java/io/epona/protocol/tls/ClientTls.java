@@ -9,9 +9,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 
 /**
- * How a client speaks TLS.
+ * A client's TLS settings.
  *
- * @param hostName what the certificates of all hosts are to be for; null for the name that each is connected by
+ * @param hostName the name expected in every broker's certificate; null for each host's name in the URI
  * @param context the application's own, which replaces the files and chooses the protocol versions; null for none
  */
 public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
@@ -23,9 +23,9 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
     }
 
     /**
-     * One end of a connection that is about to be made. Reads the files, so that renewed ones count at once.
+     * Creates the engine for a new connection. Reads the files each time, so that renewed certificates apply at once.
      *
-     * @param host by which the broker is connected
+     * @param host the broker's name in the URI
      * @throws TlsException if one of the files cannot be used
      */
     public SSLEngine engine(String host, int port) throws TlsException {
@@ -36,13 +36,13 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
         if (context == null) {
             parameters.setProtocols(VERSIONS);
         }
-        // As for web pages: the host is to be among the names in the certificate.
+        // Host name verification, as in HTTPS.
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
         return engine;
     }
 
-    /** @param trust null to ask the other side for no certificate */
+    /** @param trust null to request no certificate from the peer */
     static SSLContext context(TlsFiles files, Trust trust) throws TlsException {
         try {
             KeyManager[] keys =

@@ -16,13 +16,13 @@ import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A context that asks another one for everything, and makes that anew when the files have changed. Thread-safe. */
+/** An SSLContext that delegates to another one, which it rebuilds when the certificate files change. Thread-safe. */
 final class FollowingContext extends SSLContext {
     FollowingContext(Current current) {
         super(current, current.context().getProvider(), current.context().getProtocol());
     }
 
-    /** What the files said when they were last looked at. */
+    /** The context built from the files as they were last seen. */
     static final class Current extends SSLContextSpi {
         private static final Logger LOGGER = LoggerFactory.getLogger(FollowingContext.class);
 
@@ -44,15 +44,15 @@ final class FollowingContext extends SSLContext {
         synchronized SSLContext context() {
             List<Object> now = settings.files().state();
             if (!now.equals(seen)) {
-                // First: a file that changes again while it is read is seen again, too.
+                // Record the state first, so that a file that changes during the read is reloaded again.
                 seen = now;
                 try {
                     context = read();
                     LOGGER.info(
-                            "TLS certificate taken anew: file={}",
+                            "TLS certificate reloaded: file={}",
                             settings.files().certificate());
                 } catch (TlsException e) {
-                    LOGGER.warn("TLS goes on with the former files: {}", e.getMessage());
+                    LOGGER.warn("TLS reload failed, keeping the previous files: {}", e.getMessage());
                 }
             }
             return context;
@@ -60,7 +60,7 @@ final class FollowingContext extends SSLContext {
 
         private SSLParameters with(SSLParameters parameters) {
             parameters.setProtocols(ClientTls.VERSIONS);
-            // Either of these takes the other one back.
+            // Each of these setters resets the other.
             if (settings.clients() == ClientCertificates.REQUIRED) {
                 parameters.setNeedClientAuth(true);
             } else {
@@ -118,7 +118,7 @@ final class FollowingContext extends SSLContext {
         @Override
         protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
                 throws KeyManagementException {
-            throw new KeyManagementException("its files say what is in it");
+            throw new KeyManagementException("this context is initialized from its files");
         }
     }
 }

@@ -17,14 +17,14 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Who this side is.
+ * This side's private key and certificate chain.
  *
- * @param chain the certificate of the key, and after each the one of who issued it, as far as they are known
+ * @param chain the key's certificate, followed by its issuers as far as they are known
  */
 record Identity(PrivateKey key, List<X509Certificate> chain) {
     private static final char[] IN_MEMORY = {};
 
-    /** Reads it, and makes sure that others can believe it. */
+    /** Reads the key and chain, and checks the certificate's validity period. */
     static Identity read(TlsFiles files) throws TlsException {
         Path file = files.certificate();
         try {
@@ -43,7 +43,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     private static Identity inStore(Path file, KeyStore store, TlsFiles files)
             throws TlsException, GeneralSecurityException {
         if (files.key() != null) {
-            throw new TlsException(file, "a store has its key in it, name no other: key=" + files.key());
+            throw new TlsException(file, "a key store contains its key, do not set a key file: key=" + files.key());
         }
         for (String alias : Collections.list(store.aliases())) {
             if (store.isKeyEntry(alias)) {
@@ -100,7 +100,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** The order in which the other side wants them, whatever that of the file is. */
+    /** Orders the chain from the leaf to the root, whatever the order in the file. */
     private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> certificates) {
         List<X509Certificate> left = new ArrayList<>(certificates);
         List<X509Certificate> chain = new ArrayList<>();
@@ -109,7 +109,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             X509Certificate last = next.get();
             chain.add(last);
             X500Principal issuer = last.getIssuerX500Principal();
-            // One that has issued itself is the end, even if others have vouched for its name, too.
+            // A self-signed certificate ends the chain, even if it is also cross-signed.
             left.removeIf(each -> each.equals(last) || issuer.equals(last.getSubjectX500Principal()));
             next = left.stream()
                     .filter(each -> each.getSubjectX500Principal().equals(issuer))

@@ -8,18 +8,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A part of a PEM file; what stands between the parts is for people.
+ * One block of a PEM file; text between blocks is ignored.
  *
- * @param type what the line before it says: {@code CERTIFICATE}
+ * @param type the label of its BEGIN line, such as {@code CERTIFICATE}
  */
 record PemBlock(String type, byte[] content) {
     private static final Pattern BLOCK = Pattern.compile("(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----");
     private static final String OLD_ENCRYPTION = "Proc-Type:";
 
     /**
-     * All parts of a file, none if it is not PEM.
+     * All blocks of a file; none if it is not PEM.
      *
-     * @throws IllegalArgumentException if a part is not understood
+     * @throws IllegalArgumentException if a block cannot be decoded
      */
     static List<PemBlock> all(byte[] file) {
         List<PemBlock> blocks = new ArrayList<>();

@@ -16,7 +16,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/** Private keys in the forms in which PEM files have them: PKCS #8, encrypted or not, and the older ones of RSA and EC. */
+/** Parses the private key formats of PEM files: PKCS #8, encrypted or not, and the traditional RSA and EC formats. */
 final class PrivateKeys {
     private static final byte SEQUENCE = 0x30;
     private static final byte OCTETS = 0x04;
@@ -38,7 +38,7 @@ final class PrivateKeys {
         return new PemBlock("PRIVATE KEY", info.getKeySpec(cipher).getEncoded());
     }
 
-    /** The key if it belongs to this public one, else null. */
+    /** The private key if it matches this public key, otherwise null. */
     static PrivateKey of(PemBlock block, PublicKey publicKey) throws GeneralSecurityException {
         byte[] encoded = block.type().equals("PRIVATE KEY") ? block.content() : wrapped(block.content(), publicKey);
         try {

@@ -7,38 +7,38 @@ import java.util.Locale;
 import javax.net.ssl.SSLContext;
 
 /**
- * How a server speaks TLS.
+ * A server's TLS settings.
  *
- * @param files its certificate is needed, and its trust if it accepts certificates of clients
+ * @param files must name a certificate, and trusted CAs if client certificates are accepted
  */
 public record ServerTls(TlsFiles files, ClientCertificates clients) {
-    /** Whether clients show certificates. */
+    /** Whether clients present certificates (mutual TLS). */
     public enum ClientCertificates {
-        /** They are not asked. */
+        /** None is requested. */
         NONE,
-        /** They may. */
+        /** A certificate is optional. */
         OPTIONAL,
-        /** Who shows none is not served. */
+        /** A client without a certificate is rejected. */
         REQUIRED;
 
-        /** As in configurations. */
+        /** The value in settings. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * Makes what connections are accepted with. It speaks TLS 1.2 and 1.3, and follows the files: when one has changed, the
-     * next connection is accepted with the new ones, and those that are there go on. Files that cannot be used are logged,
-     * and the former ones stay in force. An engine may read files when it is made, so that is nothing for an event loop.
+     * Creates the context for accepting connections with TLS 1.2 or 1.3. It reloads changed files for the next
+     * connection; existing connections are unaffected. Unusable files are logged, and the previous ones stay in force.
+     * Creating an engine may read files, so do not do that on an event loop.
      *
-     * @throws TlsException if one of the files cannot be used, or is missing
+     * @throws TlsException if a file is missing or cannot be used
      */
     public SSLContext context() throws TlsException {
         if (files.certificate() == null) {
             throw new TlsException("TLS needs a certificate");
         } else if ((clients == ClientCertificates.NONE) != (files.trust() == null)) {
-            throw new TlsException("TLS asks clients for certificates if it is told who may issue them, and only then:"
+            throw new TlsException("client certificates and trusted CAs must be configured together:"
                     + " clientCertificates=" + clients.label() + " trust=" + files.trust());
         }
         return new FollowingContext(new FollowingContext.Current(this));
@@ -54,9 +54,9 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
     }
 
     /**
-     * Until when others believe the certificate and those that lead to its authority.
+     * The earliest expiry in the certificate chain.
      *
-     * @throws TlsException if it cannot be used, as one that has expired
+     * @throws TlsException if the certificate cannot be used, for example because it has expired
      */
     public Instant validUntil() throws TlsException {
         return Identity.read(files).chain().stream()

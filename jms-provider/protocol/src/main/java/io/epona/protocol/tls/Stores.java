@@ -12,9 +12,9 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what PEM files and PKCS #12 stores have in common. */
+/** Reads key stores, and the certificates of PEM files. */
 final class Stores {
-    /** What a store begins with: a sequence in DER, or the mark of Java's older form. */
+    /** The first byte of a key store: a DER sequence, or the JKS magic number. */
     private static final byte SEQUENCE = 0x30;
 
     private static final byte JKS = (byte) 0xFE;

@@ -2,7 +2,7 @@ package io.epona.protocol.tls;
 
 import java.nio.file.Path;
 
-/** TLS cannot be spoken with these settings; the message says which file is wrong with what, or what does not go together. */
+/** The TLS settings cannot be used. The message names the file and its problem, or the conflicting settings. */
 public final class TlsException extends Exception {
     private static final long serialVersionUID = 1L;
 

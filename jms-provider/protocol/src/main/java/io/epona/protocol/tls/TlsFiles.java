@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The files of one side. Certificates, keys and authorities are PEM or a PKCS #12 store, whatever the file is called.
+ * The TLS files of one side. Each is PEM or a PKCS #12 store, whatever its name.
  *
- * @param certificate this side's certificate, with those that lead to its authority; null for none
+ * @param certificate this side's certificate with its intermediate certificates; null for none
  * @param key the private key; null if it is in the certificate's file
- * @param passwordFile its first line opens encrypted keys and stores; null if nothing is encrypted
- * @param trust the authorities that may vouch for the other side; null for those that the JDK knows
+ * @param passwordFile its first line is the password of encrypted keys and stores; null if nothing is encrypted
+ * @param trust the CAs trusted for the peer's certificate; null for the JDK's defaults
  */
 public record TlsFiles(Path certificate, Path key, Path passwordFile, Path trust) {
     /** Null without a password. */
@@ -43,7 +43,7 @@ public record TlsFiles(Path certificate, Path key, Path passwordFile, Path trust
         }
     }
 
-    /** Differs from what it was when one of the files was written, replaced or removed. */
+    /** A fingerprint that changes when one of the files is written, replaced or removed. */
     List<Object> state() {
         List<Object> state = new ArrayList<>();
         Stream.of(certificate, key, passwordFile, trust)

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Whom this side believes. The JDK decides; a refusal says in one line what is wrong with whose certificate. */
+/** A trust manager that delegates to the JDK's, and explains a rejected certificate in one line. */
 final class Trust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager jdk;
 
@@ -57,7 +57,7 @@ final class Trust extends X509ExtendedTrustManager {
         return store;
     }
 
-    /** What went wrong in the first place: what is thrown above says less, or nothing. */
+    /** The root cause; the wrapping exceptions say less. */
     private static Throwable root(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
@@ -96,12 +96,12 @@ final class Trust extends X509ExtendedTrustManager {
         if (isOutOfTime(root)) {
             return "certificate is not valid at this time:" + subject + " " + root.getMessage();
         } else if (root instanceof CertPathBuilderException) {
-            return "certificate comes from an authority that is not trusted, or without those between:" + subject
+            return "untrusted CA, or missing intermediate certificate:" + subject
                     + " issuer=" + chain[chain.length - 1].getIssuerX500Principal();
         } else if (root == e && host != null) {
             return "certificate is for another host: host=" + host + " names=" + CertificateNames.of(own);
         }
-        return "certificate refused:" + subject + " cause=" + root.getMessage();
+        return "certificate rejected:" + subject + " cause=" + root.getMessage();
     }
 
     @Override

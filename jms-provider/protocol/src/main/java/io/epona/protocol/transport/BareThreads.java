@@ -9,16 +9,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes daemon threads that the whole process shares, whichever application needs one first. A thread commonly takes over
- * three things from who makes it, and each keeps the application's class loader for as long as the thread lives: the context
- * class loader, inheritable thread-locals, and the permissions of all callers. These take none. Thread-safe.
+ * Creates daemon threads that all applications in a process share. An ordinary thread inherits three things from its
+ * creator that would pin the application's class loader: the context class loader, inheritable thread-locals, and the
+ * access control context. These threads inherit none. Thread-safe.
  */
 public final class BareThreads {
     private static final long MAKE_TIMEOUT_MS = 60_000;
 
     private BareThreads() {}
 
-    /** Makes a thread that has not been started. */
+    /** Creates a thread without starting it. */
     public static Thread newThread(Runnable task, String name) {
         Thread thread = privileged(() -> new Thread(null, task, name, 0, false));
         thread.setDaemon(true);
@@ -26,7 +26,7 @@ public final class BareThreads {
         return thread;
     }
 
-    /** Has another kind of thread made, whose constructor would take over thread-locals: by a thread that has none. */
+    /** Calls a factory from a thread without thread-locals, because its constructor would inherit them. */
     static Thread newThread(Runnable task, ThreadFactory factory) {
         Thread[] made = new Thread[1];
         Thread maker = newThread(() -> made[0] = factory.newThread(task), "epona-thread-maker");
@@ -61,7 +61,7 @@ public final class BareThreads {
         }
     }
 
-    /** Hides the callers, without whom there is nothing to take over but what this class may do itself. */
+    /** Hides the callers, so that the thread inherits only this class's access control context. */
     @SuppressWarnings("removal")
     private static Thread privileged(PrivilegedAction<Thread> action) {
         return AccessController.doPrivileged(action);

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A socket that another thread than its event loop may write to. The JDK's channels allow that, and never write to a file
- * descriptor that was closed meanwhile.
+ * A client socket that threads other than its event loop may write to. The JDK's channels allow that, and never write
+ * to a file descriptor that was closed concurrently.
  */
 final class ClientChannel extends NioSocketChannel {
     ClientChannel(EventLoop loop) {

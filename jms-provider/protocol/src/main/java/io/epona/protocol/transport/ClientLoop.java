@@ -12,40 +12,40 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An event loop to connect from. It has a thread, but while an application does nothing else than ask one thing after the
- * other, the loop is lent: the thread that waits for an answer runs it. The answer then wakes one thread instead of two one
- * after the other, which is a good part of the time that a durable send takes.
+ * The client's event loop. While an application makes blocking calls back to back, the loop is lent to the calling
+ * thread, which runs it until its response arrives. The response then wakes one thread instead of two in sequence,
+ * which is a significant part of a durable send's latency.
  *
- * <p>Between two such calls nobody runs the loop. Its own thread takes it back as soon as somebody else needs it, and when
- * no call has come for a millisecond.
+ * <p>Between two such calls no thread runs the loop. Its own thread reclaims it as soon as another thread needs it, or
+ * after a millisecond without a call.
  */
 public final class ClientLoop extends SingleThreadIoEventLoop {
     private static final long MAX_GAP_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** An answer that takes longer comes by way of the loop's own thread. */
+    /** A slower response is handled by the loop's own thread. */
     private static final long MAX_LEAD_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long MAX_HANDOVER_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long END_TIMEOUT_MS = 2_000;
-    /** So many calls have to follow one another closely. */
+    /** The number of back-to-back calls after which the loop is lent. */
     private static final int CALLS_BEFORE_LENDING = 16;
 
-    /** The group in which every JDK that has virtual threads says that they are. */
+    /** The thread group of virtual threads, on every JDK that has them. */
     private static final String VIRTUAL_THREADS = "VirtualThreads";
 
     private final Leading leading = new Leading();
-    /** The threads that wait for something and do not run the loop. */
+    /** The number of threads that wait without running the loop. */
     private final AtomicInteger waitingCount = new AtomicInteger();
-    /** Whether nobody runs the loop. Whoever sets it to false does so until it is set back. */
+    /** Whether no thread runs the loop. The thread that clears it runs the loop until it sets it again. */
     private final AtomicBoolean isFree = new AtomicBoolean();
 
     private volatile boolean isLent;
-    /** The loop's own thread while it stands aside. */
+    /** The loop's own thread while it is parked. */
     private volatile Thread aside;
-    /** The thread that runs the loop in its stead at this moment. */
+    /** The application thread that currently runs the loop. */
     private volatile Thread leader;
-    /** When a call ended last. */
+    /** When the last call ended. */
     private volatile long lastCallNs = System.nanoTime();
-    /** The calls that followed one another with nothing else going on. Threads may count at once, so it is a guess. */
+    /** The number of back-to-back calls without other activity. Approximate, because threads update it concurrently. */
     private volatile int callCount;
 
     private final OwnThread own;
@@ -60,7 +60,7 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
         this.own = own;
     }
 
-    /** Makes the loop's thread, and knows it from then on. */
+    /** Creates the loop's thread and remembers it. */
     private static final class OwnThread implements ThreadFactory {
         private final ThreadFactory factory;
         private volatile Thread thread;
@@ -76,14 +76,14 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** For frames that are written by threads which wait for the loop. */
+    /** The buffer pool for frames that application threads write. */
     public FrameMemory frameMemory() {
         return frameMemory;
     }
 
     /**
-     * Ends the loop when it has done what it was given; later tasks are rejected. Blocks until its thread is gone, for two
-     * seconds at most, unless the loop calls.
+     * Shuts the loop down after its queued tasks; later tasks are rejected. Unless called from the loop, blocks for up
+     * to two seconds until its thread has exited.
      */
     public void end() {
         shutdownGracefully(0, END_TIMEOUT_MS, TimeUnit.MILLISECONDS);
@@ -128,8 +128,8 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
     }
 
     /**
-     * Has the calling thread, which waits for an answer and holds no lock, run the loop if that is lent. If this returns
-     * true, {@link #lead} is to follow, else {@link #beginWait}.
+     * Lets the calling thread, which awaits a response and holds no lock, borrow the loop if it is lent. Call {@link
+     * #lead} next if this returns true, otherwise {@link #beginWait}.
      */
     public boolean tryLead() {
         if (!isLent || waitingCount.get() > 0 || isVirtual(Thread.currentThread())) {
@@ -138,19 +138,19 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
         boolean isLeading = isFree.compareAndSet(true, false);
         long startNs = System.nanoTime();
         while (!isLeading && isLent && System.nanoTime() - startNs < MAX_HANDOVER_NS) {
-            // The loop's own thread has just been told to stand aside.
+            // The loop's own thread is about to park.
             Thread.yield();
             isLeading = isFree.compareAndSet(true, false);
         }
         return isLeading;
     }
 
-    /** Such a thread would keep its carrier while it waits for the sockets. */
+    /** A virtual thread would pin its carrier while it waits in the selector. */
     private static boolean isVirtual(Thread thread) {
         return VIRTUAL_THREADS.equals(thread.getThreadGroup().getName());
     }
 
-    /** Runs the loop until something has happened, the time has passed, or the thread is interrupted. */
+    /** Runs the loop until there is an event, the timeout passes, or the thread is interrupted. */
     public void lead(long timeoutNs) {
         long startNs = System.nanoTime();
         boolean isBare = ThreadTraces.areNone();
@@ -170,7 +170,7 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** The calling thread waits for what the loop does, and does not run it. */
+    /** Registers the calling thread as waiting for the loop without running it. */
     public void beginWait() {
         if (waitingCount.incrementAndGet() > 1 || isLent) {
             callBack();
@@ -178,9 +178,9 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
     }
 
     /**
-     * The calling thread does not wait any more.
+     * Ends the wait that {@link #beginWait} began.
      *
-     * @param isAnswered whether it got an answer to what it had asked, and may ask more
+     * @param isAnswered whether the thread got a response, and may make another call
      */
     public void endWait(boolean isAnswered) {
         boolean isAlone = waitingCount.decrementAndGet() == 0;
@@ -194,7 +194,7 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** Somebody needs the loop at once, whatever those do that ask one thing after the other. */
+    /** Returns the loop to its own thread at once. */
     private void callBack() {
         callCount = 0;
         if (isLent || isFree.get()) {
@@ -203,13 +203,13 @@ public final class ClientLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** How a thread that waits for an answer waits for the sockets. */
+    /** The I/O context of an application thread that runs the loop. */
     private final class Leading implements IoHandlerContext {
         private long maxWaitNs;
 
         @Override
         public boolean canBlock() {
-            // The handler would swallow an interrupt, of which the application has to learn.
+            // The handler would swallow an interrupt that the application must see.
             return !hasTasks()
                     && !hasScheduledTasks()
                     && !Thread.currentThread().isInterrupted();

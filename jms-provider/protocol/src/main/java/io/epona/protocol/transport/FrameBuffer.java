@@ -10,16 +10,16 @@ import java.util.ArrayDeque;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Gathers outgoing frames, so that all of one duty cycle leave in one write. Not thread-safe. Allocates nothing for a
- * frame; its memory is pooled.
+ * Batches outgoing frames, so that those of one duty cycle leave in one write. Its memory is pooled, so a frame
+ * allocates nothing. Not thread-safe.
  */
 public final class FrameBuffer {
-    /** Enough for a few short frames, which is what most connections have to say at a time. */
+    /** Enough for a few short frames, which is all that most connections send at a time. */
     private static final int FIRST_CHUNK_LENGTH = 1024;
 
     private static final int CHUNK_LENGTH = 64 * 1024;
 
-    /** Null to take Netty's. */
+    /** Null to use Netty's pool. */
     private final FrameMemory memory;
 
     /** Null for none. */
@@ -87,7 +87,7 @@ public final class FrameBuffer {
         return view;
     }
 
-    /** Where in the buffer the frame's SBE header starts. */
+    /** The offset of the frame's SBE header in the buffer. */
     public int offset() {
         return current.writerIndex() + Protocol.LENGTH_PREFIX;
     }
@@ -110,7 +110,7 @@ public final class FrameBuffer {
         return length;
     }
 
-    /** Writes everything to the link and starts afresh. On the link's event loop only. */
+    /** Writes all frames to the link and resets the buffer. On the link's event loop only. */
     public void writeTo(FrameLink link) {
         length = 0;
         for (ByteBuf buffer = full.poll(); buffer != null; buffer = full.poll()) {
@@ -124,9 +124,9 @@ public final class FrameBuffer {
     }
 
     /**
-     * Writes on the caller's thread if the link can do so.
+     * Writes on the caller's thread if the link supports that.
      *
-     * @return whether that was all; if not, {@link #writeTo} sends the rest
+     * @return whether everything was written; if not, {@link #writeTo} sends the rest
      */
     public boolean writeHere(FrameLink link) {
         while (!full.isEmpty()) {

@@ -4,20 +4,22 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Function;
 
-/** One end of a connection that carries frames. */
+/** One end of a logical connection that carries frames. Several may be multiplexed over one socket. */
 public interface FrameLink {
-    /** Sends whole frames and takes over the buffer, as {@link FrameBuffer} makes it. Event loop only. */
+    /**
+     * Sends whole frames and takes ownership of the buffer, which comes from a {@link FrameBuffer}. Event loop only.
+     */
     void write(ByteBuf frames);
 
     /**
-     * Writes frames on the caller's thread if the link can do so and nothing is on its way, which spares waking the event
-     * loop. Any thread, but no other may write meanwhile.
+     * Writes frames on the caller's thread if the link supports that and nothing is queued, which saves waking the
+     * event loop. Any thread, but one at a time.
      *
-     * @return whether the buffer was taken over; if not, {@link #write} is to take it
+     * @return whether the link took ownership of the buffer; if not, pass it to {@link #write}
      */
     boolean writeHere(ByteBuf frames);
 
-    /** Whether the peer takes data fast enough for more to be written. Any thread. */
+    /** Whether the peer reads fast enough for more to be written. Any thread. */
     boolean isWritable();
 
     /** Stops or resumes reading from the peer. Event loop only. */
@@ -28,44 +30,44 @@ public interface FrameLink {
         return true;
     }
 
-    /** Lets longer frames in, once the peer has introduced itself. Event loop only. */
+    /** Raises the frame length limit after the handshake. Event loop only. */
     void setMaxFrameLength(int length);
 
     /**
-     * Opens another link to the same peer over what carries this one, open or not. Event loop only.
+     * Opens another link on the same socket, even if this one is closed. Event loop only.
      *
-     * @param limit of links there
-     * @return false if that cannot be: the listener is not made, and a socket of its own is needed
+     * @param limit the maximum number of links on the socket
+     * @return false if that is not possible; then no listener is created, and a new socket is needed
      */
     default boolean openBeside(int limit, Function<FrameLink, FrameListener> listeners) {
         return false;
     }
 
-    /** Whether the peer gets what both links write in the order in which it was written. Any thread. */
+    /** Whether both links share a socket, so that the peer receives their frames in write order. Any thread. */
     default boolean isBeside(FrameLink other) {
         return other == this;
     }
 
-    /** No link is opened beside this one any more: the peer ends it, and may be about to end all of them. Event loop only. */
+    /** Stops further links from sharing the socket, because the peer may be about to close it. Event loop only. */
     default void closeToOthers() {}
 
-    /** Sends what was written, then closes. Any thread; more than once does nothing more. */
+    /** Flushes and closes. Any thread; idempotent. */
     void close();
 
-    /** Sends what was written, then closes what carries this link, and with it all links on that. Event loop only. */
+    /** Flushes, then closes the socket with all its links. Event loop only. */
     default void closeWithOthers() {
         close();
     }
 
-    /** The peer is gone: ends what carries this link at once, and with it all links on that. Any thread. */
+    /** Closes the socket with all its links at once, without flushing. Any thread. */
     default void drop() {
         close();
     }
 
-    /** When something last came from the peer, for this link or another one beside it, by {@link System#nanoTime}. Any thread. */
+    /** The {@link System#nanoTime} of the last read from the socket, for any of its links. Any thread. */
     long lastReadNs();
 
-    /** What the certificate that the peer has shown calls it; empty without one. Event loop only. */
+    /** The names in the peer's certificate; empty without one. Event loop only. */
     default List<String> peerNames() {
         return List.of();
     }

@@ -3,10 +3,10 @@ package io.epona.protocol.transport;
 import io.epona.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
 
-/** Hears what happens on a {@link FrameLink}. Called on the link's event loop only. */
+/** Receives the events of a {@link FrameLink}. Called on the link's event loop only. */
 public interface FrameListener {
     /**
-     * A whole frame has come.
+     * A complete frame has arrived.
      *
      * @param buffer holds the frame, valid during the call
      * @param offset of the SBE header
@@ -14,18 +14,21 @@ public interface FrameListener {
      */
     void onFrame(DirectBuffer buffer, int offset, int length);
 
-    /** Who sees the next frames before they are handed over; null, as mostly, for nobody. */
+    /** The prefetcher that previews the next frames, or null, which is the usual case. */
     default Outlook outlook() {
         return null;
     }
 
-    /** All frames that had come in are handed over; the next will take a turn of the event loop. */
+    /** All frames of this read have been dispatched; the next arrive in a later turn of the event loop. */
     void onFramesEnd();
 
-    /** What comes in are not frames. The listener says why to the peer and closes; no further frame is handed over. */
+    /**
+     * The input is not valid framing. The listener sends the reason to the peer and closes; no further frame is
+     * dispatched.
+     */
     void onMalformed(ErrorCode code, String reason);
 
-    /** The peer takes data again, or has stopped taking it. */
+    /** {@link FrameLink#isWritable} has changed. */
     void onWritabilityChanged();
 
     /** The link is closed; called once, last. */

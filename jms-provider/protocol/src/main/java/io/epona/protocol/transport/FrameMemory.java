@@ -8,12 +8,12 @@ import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Memory for what threads of the application write; it comes back when it was sent. Netty's pool leaves something on every
- * thread that takes from it, which would keep the application's class loader, and to clear that away each time costs more than
- * to write a short message. Thread-safe.
+ * A pool of direct buffers for frames that application threads write. Netty's pool leaves a thread-local on every
+ * thread that allocates from it, which would pin the application's class loader, and clearing that each time costs more
+ * than writing a short message. Thread-safe.
  */
 public final class FrameMemory {
-    /** What is longer is not kept here. */
+    /** Larger buffers are not pooled here. */
     static final int MAX_LENGTH = 64 * 1024;
 
     private static final int SHORT_LENGTH = 4 * 1024;
@@ -21,14 +21,14 @@ public final class FrameMemory {
     private static final int LONG_COUNT = 64;
 
     private final ReentrantLock lock = new ReentrantLock();
-    /** The last that came back is the first that goes: it is still in the processor's caches. */
+    /** Last in, first out: the most recently released buffer is still in the CPU cache. */
     private final ArrayDeque<ByteBuffer> shorts = new ArrayDeque<>();
 
     private final ArrayDeque<ByteBuffer> longs = new ArrayDeque<>();
 
     FrameMemory() {}
 
-    /** An empty buffer that has room for so many bytes, {@link #MAX_LENGTH} at most. */
+    /** An empty buffer with at least this capacity, which must not exceed {@link #MAX_LENGTH}. */
     ByteBuf take(int length) {
         boolean isShort = length <= SHORT_LENGTH;
         ByteBuffer memory;

@@ -4,13 +4,13 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * A queue in short arrays that are used once. In one that lives for long, each reference to one of thousands of objects would be
- * work for the garbage collector; these are gone before it comes to see them. Not thread-safe.
+ * A FIFO queue of small, single-use arrays. Storing young objects in a long-lived array costs the garbage collector
+ * work for each reference; these arrays die young. Not thread-safe.
  */
 public final class FreshQueue<E> implements Iterable<E> {
     private static final int PART_LENGTH = 62;
 
-    /** Null as long as there was never anything. */
+    /** Null until the first element is added. */
     private Part first;
 
     private Part last;
@@ -46,7 +46,7 @@ public final class FreshQueue<E> implements Iterable<E> {
         size++;
     }
 
-    /** The first one, which stays; null if there is none. */
+    /** Returns the head without removing it, or null. */
     @SuppressWarnings("unchecked")
     public E peek() {
         if (size == 0) {
@@ -59,7 +59,7 @@ public final class FreshQueue<E> implements Iterable<E> {
         return (E) first.elements[head];
     }
 
-    /** Takes the first one; null if there is none. */
+    /** Removes and returns the head, or null. */
     public E poll() {
         E element = peek();
         if (element != null) {
@@ -69,7 +69,7 @@ public final class FreshQueue<E> implements Iterable<E> {
         return element;
     }
 
-    /** Takes one out, wherever it stands; nothing if it is not there. */
+    /** Removes an element at any position, if present. */
     public void remove(E element) {
         for (int left = size; left > 0; left--) {
             E each = poll();
@@ -103,7 +103,7 @@ public final class FreshQueue<E> implements Iterable<E> {
             @SuppressWarnings("unchecked")
             public E next() {
                 if (left-- <= 0) {
-                    throw new NoSuchElementException("queue has no more");
+                    throw new NoSuchElementException("no more elements");
                 }
                 if (at == PART_LENGTH) {
                     part = part.next;

@@ -18,7 +18,7 @@ final class InboundBudget {
     private final Set<PartialFrame> holders = new LinkedHashSet<>();
     private final Set<PartialFrame> waiting = new LinkedHashSet<>();
     private long reserved;
-    /** Held by short frames, and by the first parts of those that wait. */
+    /** Bytes held by short frames, and by the first parts of waiting ones. */
     private long unreserved;
 
     private boolean isStallCheckScheduled;

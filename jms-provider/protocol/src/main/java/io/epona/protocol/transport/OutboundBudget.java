@@ -21,7 +21,7 @@ public final class OutboundBudget {
 
     /** The unsent frames of one socket or in-process link. */
     interface Backlog {
-        /** Of the buffers that hold them. */
+        /** The capacity of the buffers that hold them. */
         long heldBytes();
 
         /** Changes whenever the peer takes data, and not when frames are added. */

@@ -15,13 +15,13 @@ final class PartialFrame {
     private static final int NO_MARK = -1;
 
     private final Source socket;
-    /** Null on a socket without one. */
+    /** Null on a socket without a budget. */
     private final InboundBudget budget;
 
     /** Null between frames. */
     private ByteBuf bytes;
 
-    /** Of the whole frame once it has asked for a reservation, else 0. */
+    /** The length of the whole frame once it has requested a reservation, otherwise 0. */
     private int length;
 
     private boolean isWaiting;
@@ -46,13 +46,13 @@ final class PartialFrame {
         return bytes == null;
     }
 
-    /** Takes all that is left of a read, which is less than a frame. */
+    /** Takes the remainder of a read, which is less than a frame. */
     void begin(ByteBufAllocator allocator, ByteBuf in) {
         bytes = allocator.directBuffer(Math.min(wholeLength(in), FIRST_PART_LENGTH));
         bytes.writeBytes(in);
     }
 
-    /** Takes what belongs to this frame, and returns all that there is of it. */
+    /** Consumes the bytes that belong to this frame, and returns all of it that has arrived. */
     ByteBuf append(ByteBuf in) {
         if (isReserved() && bytes.capacity() < length) {
             bytes.capacity(length);
@@ -60,7 +60,7 @@ final class PartialFrame {
         return bytes.writeBytes(in, Math.min(in.readableBytes(), wholeLength(bytes) - bytes.readableBytes()));
     }
 
-    /** Of the frame or mark that begins here, or of its length field if that is not whole. */
+    /** The length of the frame or mark that starts here, or of its length field if that is incomplete. */
     private static int wholeLength(ByteBuf part) {
         boolean hasLength = part.readableBytes() >= Protocol.LENGTH_PREFIX;
         return Protocol.LENGTH_PREFIX + (hasLength ? part.getIntLE(part.readerIndex()) : 0);

@@ -4,7 +4,7 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 import io.epona.shaded.io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
-/** Has the sockets of a loop read into its {@link FrameMemory}, since the thread that reads may be the application's. */
+/** Makes a loop's sockets read into its {@link FrameMemory}, because the reading thread may be the application's. */
 final class ReceiveMemory extends DefaultMaxMessagesRecvByteBufAllocator {
     private final FrameMemory memory;
 

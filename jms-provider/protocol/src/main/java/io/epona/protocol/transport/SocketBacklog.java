@@ -4,7 +4,7 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 
-/** What was written to a socket and has not reached the kernel. Event loop only. */
+/** The data written to a socket that has not reached the kernel yet. Event loop only. */
 final class SocketBacklog implements OutboundBudget.Backlog, ChannelOutboundBuffer.MessageProcessor {
     private final TcpSocket socket;
     private final Channel channel;

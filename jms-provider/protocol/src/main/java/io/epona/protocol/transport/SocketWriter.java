@@ -10,32 +10,32 @@ import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The outgoing side of a socket. Frames of different links are told apart by marks, which the first link alone never needs:
- *
+ * The outgoing side of a socket. Marks multiplex the frames of different links; a socket with only its first link needs
+ * none:
  * <pre>
  * mark:  int32 length = 4 | int32 number of the link that the next frames belong to; with the highest bit set, it ends
  * frame: int32 length     | SBE header and body
  * </pre>
  *
- * <p>Written by the event loop and, while that has nothing to write, by any one thread that waits for an answer.
+ * <p>Written by the event loop and, while that has nothing to write, by one application thread at a time.
  */
 final class SocketWriter {
-    /** The length that makes a mark, less than that of any frame. */
+    /** The length that identifies a mark; every frame is longer. */
     static final int MARK_LENGTH = Integer.BYTES;
-    /** In a mark: the link ends here. */
+    /** The bit in a mark that closes the link. */
     static final int ENDS = 1 << 31;
-    /** What a mark takes, its length field included. */
+    /** The size of a mark, including its length field. */
     static final int MARK_ROOM = 2 * Integer.BYTES;
 
-    /** If something comes for more links than this at once, what they have to say next is worth gathering. */
+    /** If one read has frames for more links than this, their next writes are worth batching. */
     private static final int FEW_LINKS = 2;
 
     private final Channel channel;
     private final Runnable flush = this::flush;
     private final ReentrantLock lock = new ReentrantLock();
-    /** Whose frames were written last. */
+    /** The link whose frames were written last. */
     private int current;
-    /** What the socket did not take of the frames that a thread wrote; nothing may go before it. */
+    /** The unsent remainder of a direct write; it must go out before anything else. */
     private ByteBuf rest;
 
     private boolean isShared;
@@ -46,17 +46,17 @@ final class SocketWriter {
         this.channel = channel;
     }
 
-    /** What a link writes that has only its mark to say. */
+    /** An empty buffer with room for a mark only. */
     static ByteBuf noFrames(ByteBufAllocator allocator) {
         return allocator.directBuffer(MARK_ROOM).setIndex(MARK_ROOM, MARK_ROOM);
     }
 
-    /** There is more than one link from now on. Event loop only. */
+    /** Notes that the socket now has more than one link. Event loop only. */
     void share() {
         isShared = true;
     }
 
-    /** Says for how many links something came at once. Event loop only. */
+    /** Reports how many links received frames in one read. Event loop only. */
     void onRead(int linkCount) {
         boolean isNowBusy = linkCount > FEW_LINKS;
         if (isBusy != isNowBusy) {
@@ -64,7 +64,9 @@ final class SocketWriter {
         }
     }
 
-    /** Writes whole frames, before which there is room for a mark, and takes over the buffer. Event loop only. */
+    /**
+     * Writes whole frames, which are preceded by room for a mark, and takes ownership of the buffer. Event loop only.
+     */
     void write(int link, ByteBuf frames) {
         lock.lock();
         try {
@@ -132,7 +134,7 @@ final class SocketWriter {
         try {
             frames.skipBytes(socket.write(frames.internalNioBuffer(frames.readerIndex(), frames.readableBytes())));
         } catch (IOException e) {
-            // The event loop meets the same when it writes the rest, and ends the socket.
+            // The event loop gets the same error when it writes the remainder, and closes the socket.
         }
         if (frames.isReadable()) {
             rest = frames;
@@ -142,7 +144,7 @@ final class SocketWriter {
         }
     }
 
-    /** Says that a link ends. Event loop only. */
+    /** Writes the mark that closes a link. Event loop only. */
     ChannelFuture markEnd(int link) {
         ByteBuf mark = channel.alloc().directBuffer(MARK_ROOM);
         mark.writeIntLE(MARK_LENGTH).writeIntLE(link | ENDS);
@@ -158,7 +160,7 @@ final class SocketWriter {
         }
     }
 
-    /** Closes the socket once all that was written has left. Event loop only. */
+    /** Flushes, then closes the socket. Event loop only. */
     void closeAfterAll() {
         flush();
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);

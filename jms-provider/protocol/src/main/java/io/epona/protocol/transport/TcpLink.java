@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 
-/** A link over a socket, which others may be on, too. Its state belongs to the socket's event loop. */
+/** One of the links multiplexed over a socket. Its state belongs to the socket's event loop. */
 final class TcpLink implements FrameLink {
     private final TcpSocket socket;
     private final int number;
@@ -15,10 +15,10 @@ final class TcpLink implements FrameLink {
     private int maxFrameLength = Protocol.MAX_HANDSHAKE_FRAME_LENGTH;
     private boolean isOpen = true;
     private boolean isReading = true;
-    /** Whether frames have come since the listener last heard of their end. */
+    /** Whether frames have arrived since the last {@link #onFramesEnd}. */
     private boolean isTouched;
 
-    /** @param number tells the links of a socket apart */
+    /** @param number identifies the link within its socket */
     TcpLink(TcpSocket socket, int number, Function<FrameLink, FrameListener> listeners) {
         this.socket = socket;
         this.number = number;

@@ -25,27 +25,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A socket and the links on it: the last handler of its channel's pipeline, which cuts the bytes into frames. It begins with
- * one link, number 0. The client may open more, with growing numbers; a {@linkplain SocketWriter mark} then says whose the
- * frames after it are.
+ * Splits a socket's bytes into frames and dispatches them to its links; the last handler of the channel's pipeline. A
+ * socket starts with link 0. The client may open more with ascending numbers; a {@linkplain SocketWriter mark} then
+ * selects the link of the following frames.
  */
 final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFrame.Source {
     private static final Logger LOGGER = LoggerFactory.getLogger(TcpSocket.class);
 
-    /** So many frames are seen at once before they are handed over: what is fetched for them must not drive out each other. */
+    /**
+     * The number of frames previewed at once; with more, their prefetched state would evict each other from the cache.
+     */
     private static final int AHEAD_LIMIT = 32;
 
-    /** Null once a client has its first link: its owner may be gone long before the last one that shares the socket. */
+    /** Null once a client has its first link, whose owner may be closed long before the socket is. */
     private Function<FrameLink, FrameListener> listeners;
 
-    /** Whether this side has connected: it opens links, and ends a socket that has none left. */
+    /** Whether this side initiated the connection. That side opens links, and closes a socket that has none left. */
     private final boolean isClient;
 
     private final NioBuffer view = new NioBuffer();
     private final Int2ObjectHashMap<TcpLink> links = new Int2ObjectHashMap<>();
     private final List<TcpLink> touched = new ArrayList<>();
     private int lastNumber;
-    /** Whose frames come; null while they are those of a link that has ended. */
+    /** The link of the incoming frames; null while they belong to a closed one. */
     private TcpLink incoming;
 
     private int pausedCount;
@@ -61,7 +63,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
 
     private SocketBacklog backlog;
 
-    /** Null before the socket is connected, and if it met itself. */
+    /** Null before the socket is connected, and after a TCP self-connect. */
     private SocketWriter writer;
 
     /** Null on a socket without TLS. */
@@ -80,7 +82,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
     public void channelActive(ChannelHandlerContext context) throws Exception {
         channel = context.channel();
         if (channel.localAddress().equals(channel.remoteAddress())) {
-            // On one machine a socket can meet itself when nobody listens on a port that the system gives out.
+            // TCP self-connect: possible on one machine when nobody listens on a port in the ephemeral range.
             context.close();
             return;
         }
@@ -105,7 +107,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
         return link;
     }
 
-    /** The peers know each other, so that there may be further links. */
+    /** The handshake is complete, so further links may be opened. */
     void allowSharing() {
         isShareable = true;
         if (budgets != null) {
@@ -132,15 +134,15 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
         }
         writer.share();
         lastNumber++;
-        // The peer takes what has a lower number than another link for old, so it has to know this one before the next.
+        // The peer treats a link number below the highest as stale, so announce this one before the next.
         writer.write(lastNumber, SocketWriter.noFrames(channel.alloc()));
         add(lastNumber, ofLink);
         return true;
     }
 
     /**
-     * Netty's own decoder would leave a list for its results on the thread, which may be the application's; it would go on
-     * reading when nobody wants more, and copy all that comes behind a part of a frame.
+     * Replaces Netty's decoder, which would leave a thread-local on a thread that may be the application's, keep
+     * reading while reads are paused, and copy everything that follows a partial frame.
      */
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -193,7 +195,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
         }
     }
 
-    /** @return up to where frames have been seen that are handed over next */
+    /** @return the index up to which frames have been previewed */
     private int lookAhead(ByteBuf in, int start) {
         Outlook outlook = incoming == null || !incoming.isOpen() ? null : incoming.outlook();
         if (outlook == null) {
@@ -207,7 +209,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
             int length = view.getInt(at);
             int body = at + Protocol.LENGTH_PREFIX;
             if (length < Protocol.HEADER_LENGTH || length > available - body) {
-                // A mark, the part of a frame, or what is none.
+                // A mark, a partial frame, or malformed input.
                 break;
             }
             outlook.onAhead(view, body, length);
@@ -255,7 +257,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
             incoming = null;
         }
         if (links.isEmpty()) {
-            // Who opens links knows best that there will be none.
+            // The client opens links, so it knows that there will be no more.
             long patienceMs = isClient ? 0 : Protocol.HANDSHAKE_TIMEOUT_MS;
             channel.eventLoop().schedule(this::endIfUnused, patienceMs, TimeUnit.MILLISECONDS);
         }
@@ -289,7 +291,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
         }
     }
 
-    /** What comes in is not understood: where the next frame begins is not known, whoever it may be for. */
+    /** Closes the whole socket after a framing error: the start of the next frame is unknown for all links. */
     void refuse(ErrorCode code, String reason) {
         if (incoming != null) {
             incoming.onMalformed(code, reason);
@@ -300,14 +302,14 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
     private void end() {
         isEnding = true;
         if (tls != null && !tls.handshakeFuture().isDone()) {
-            // What was written waits for a peer that may never go on.
+            // A flush would wait for a handshake that may never complete.
             channel.close();
         } else {
             writer.closeAfterAll();
         }
     }
 
-    /** What goes over the socket is encrypted from now on. */
+    /** Notes that the socket is encrypted from now on. */
     void secure(SslHandler handler) {
         tls = handler;
     }
@@ -320,7 +322,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
                     : CertificateNames.of(
                             (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
-            // The peer has shown none.
+            // The peer presented no certificate.
             return List.of();
         }
     }
@@ -377,7 +379,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
             failSecurely(cause);
         } else if (!(cause instanceof IOException)) {
             LOGGER.error(
-                    "socket is closed for a fault of its listener: peer={}",
+                    "socket closed after an exception in its listener: peer={}",
                     context.channel().remoteAddress(),
                     cause);
         }
@@ -397,7 +399,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
         return channel.isWritable();
     }
 
-    /** The socket is read from as long as no link objects. */
+    /** The socket is read only while no link has paused it. */
     @Override
     public void onReadingChanged(boolean isReading) {
         pausedCount += isReading ? -1 : 1;
@@ -444,7 +446,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter implements PartialFra
         drop();
     }
 
-    /** A peer that is kept waiting is not silent. */
+    /** A peer that is under backpressure does not count as silent. */
     long lastReadNs() {
         return partial.isWaiting() ? System.nanoTime() : lastReadNs;
     }

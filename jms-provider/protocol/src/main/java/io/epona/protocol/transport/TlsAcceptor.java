@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
 /**
- * What accepts TLS on a port. The costly part of its handshakes, and what reads files, runs on threads of its own, which end
- * when nobody connects.
+ * The TLS context of a listening port, with the threads that run its handshake tasks and file reads. Idle threads exit.
  */
 public final class TlsAcceptor implements AutoCloseable {
     private static final long IDLE_S = 10;
@@ -20,7 +19,7 @@ public final class TlsAcceptor implements AutoCloseable {
     public TlsAcceptor(SSLContext context, String threadName) {
         this.context = context;
         int count = Runtime.getRuntime().availableProcessors();
-        // Who has connected and is not yet known is limited by the broker, and so is what waits here.
+        // The broker limits pending handshakes, which bounds this queue.
         threads = new ThreadPoolExecutor(
                 count,
                 count,
@@ -35,7 +34,7 @@ public final class TlsAcceptor implements AutoCloseable {
         return context;
     }
 
-    /** Has one of its threads run a task, if it is not closed. */
+    /** Runs a task on one of the threads, unless the acceptor is closed. */
     void execute(Runnable task) {
         try {
             threads.execute(task);

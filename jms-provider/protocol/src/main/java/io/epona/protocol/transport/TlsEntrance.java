@@ -9,9 +9,9 @@ import io.epona.shaded.io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 
-/** Stands before a socket that was accepted on a port for TLS until its first bytes say whether the client speaks that. */
+/** Inspects the first bytes on a TLS port, and either installs the TLS handler or rejects a plaintext client. */
 final class TlsEntrance extends ByteToMessageDecoder {
-    /** No client has more to say before it is answered. */
+    /** No client sends more before it gets a response. */
     private static final int MAX_FIRST_LENGTH = 64 * 1024;
 
     private final TlsAcceptor acceptor;
@@ -49,7 +49,7 @@ final class TlsEntrance extends ByteToMessageDecoder {
             SslHandler tls = new SslHandler(engine, acceptor::execute);
             tls.setHandshakeTimeoutMillis(Protocol.HANDSHAKE_TIMEOUT_MS);
             socket.secure(tls);
-            // What has come goes on to it.
+            // The buffered bytes pass on to the new handler.
             context.pipeline().replace(this, null, tls);
         }
     }

@@ -7,7 +7,7 @@ import io.epona.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.epona.shaded.io.netty.util.concurrent.Promise;
 import javax.net.ssl.SSLException;
 
-/** Stands at the end of a socket that a client has connected until the handshake of TLS is done; only then frames may go. */
+/** Waits at the end of a client's pipeline for the TLS handshake, and only then installs the frame handler. */
 final class TlsOpening extends ChannelInboundHandlerAdapter {
     private final SslHandler tls;
     private final TcpSocket socket;

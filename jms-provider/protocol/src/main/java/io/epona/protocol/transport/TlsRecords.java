@@ -4,9 +4,9 @@ import io.epona.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 
-/** What TLS looks like from outside. */
+/** Recognizes TLS records by their first bytes, and describes handshake failures. */
 final class TlsRecords {
-    /** How many bytes tell. */
+    /** The number of bytes needed to recognize TLS. */
     static final int MARK_LENGTH = 3;
 
     private static final int ALERT_RECORD = 0x15;
@@ -16,7 +16,10 @@ final class TlsRecords {
 
     private TlsRecords() {}
 
-    /** Whether a client begins with TLS, by its first bytes in little-endian order; a frame of Epona's never does so. */
+    /**
+     * Whether a client's first bytes, in little-endian order, start a TLS handshake. An Epona frame never starts this
+     * way.
+     */
     static boolean isBegin(int bytes) {
         return (bytes & 0xFF) == HANDSHAKE && (bytes >> 8 & 0xFF) == VERSION && (bytes >> 16 & 0xFF) != 0;
     }
@@ -26,7 +29,7 @@ final class TlsRecords {
         return first == HANDSHAKE || first == ALERT_RECORD;
     }
 
-    /** Why there is no secure connection, in one line. */
+    /** Describes a TLS failure in one line. */
     static String failure(Throwable failure) {
         Throwable last = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -45,8 +48,8 @@ final class TlsRecords {
             String alert = text.substring(start + ALERT.length());
             boolean isOfCertificate = alert.contains("certificate") || alert.equals("unknown_ca");
             return (isOfCertificate
-                            ? "the other side refuses the certificate, or wants one"
-                            : "the other side refuses TLS")
+                            ? "the peer rejected the certificate, or requires one"
+                            : "the peer rejected the TLS handshake")
                     + ": alert=" + alert;
         }
         return "TLS failed: cause=" + text;

@@ -33,7 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 
-/** Event loops, and the making of links over them. Thread-safe. */
+/** Creates event loops, and listens and connects over TCP, TLS or within the JVM. Thread-safe. */
 public final class Transports {
     private static final ConcurrentMap<String, Endpoint> VM_ENDPOINTS = new ConcurrentHashMap<>();
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
@@ -41,15 +41,15 @@ public final class Transports {
 
     private Transports() {}
 
-    /** Only who listens has a native library loaded: there can be but one class loader in a process that has it. */
+    /** Only a server loads the native library, because only one class loader in a process can load it. */
     private static final class Listening {
         private static final boolean USES_EPOLL = isNativeAccessSilent() && Epoll.isAvailable();
     }
 
     /**
-     * A side of a link: the event loop it lives on, and what makes a listener for each link.
+     * One side of a link: its event loop, and the factory for each link's listener.
      *
-     * @param budgets of the links that it accepts; null for none
+     * @param budgets for the links that it accepts; null for none
      */
     public record Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners, TransportBudgets budgets) {
         /** Without budgets. */
@@ -58,7 +58,7 @@ public final class Transports {
         }
     }
 
-    /** From JDK 24 on, loading a native library without leave prints a warning; then the JDK's own sockets are used. */
+    /** From JDK 24 on, loading a native library without permission prints a warning, so NIO is used instead. */
     private static boolean isNativeAccessSilent() {
         if (Runtime.version().feature() < 24) {
             return true;
@@ -71,23 +71,23 @@ public final class Transports {
         }
     }
 
-    /** Returns when the native library is loaded, if there is one: for who has a thread to spare before listening. */
+    /** Loads the native library, if there is one. Lets a spare thread do so ahead of the first listen. */
     public static boolean load() {
         return Listening.USES_EPOLL;
     }
 
-    /** Makes an event loop to listen on, with a daemon thread of this name. The caller shuts it down. */
+    /** Creates a server event loop with a daemon thread of this name. The caller shuts it down. */
     public static EventLoopGroup newServerLoop(String threadName) {
         IoHandlerFactory handlers = Listening.USES_EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), handlers);
     }
 
-    /** Makes an event loop to connect from, with a daemon thread of this name. The caller shuts it down. */
+    /** Creates a client event loop with a daemon thread of this name. The caller shuts it down. */
     public static ClientLoop newClientLoop(String threadName) {
         return new ClientLoop(threadName);
     }
 
-    /** Has an event loop run a task; returns false if it has ended, so that it will not. */
+    /** Submits a task to an event loop; returns false if the loop has shut down. */
     public static boolean execute(EventLoop loop, Runnable task) {
         try {
             loop.execute(task);
@@ -120,14 +120,18 @@ public final class Transports {
                 .bind(address);
     }
 
-    /** Connects to a TCP address. The listener is made once the connection stands; the future fails if it never does. */
+    /**
+     * Connects to a TCP address. The listener is created once the connection is established; otherwise the future
+     * fails.
+     */
     public static Future<Void> connect(InetSocketAddress address, int timeoutMs, Endpoint endpoint) {
         ChannelInitializer<Channel> socket = new LinkInitializer(true, endpoint, null);
         return connect(address, timeoutMs, endpoint.loop(), () -> new ClientChannel(endpoint.loop()), socket);
     }
 
     /**
-     * Connects to a TCP address with TLS. The listener is made once the handshake is done; else the future fails, saying why.
+     * Connects to a TCP address with TLS. The listener is created after the handshake; otherwise the future fails with
+     * the reason.
      *
      * @param timeoutMs for the connection, and again for the handshake
      */
@@ -149,7 +153,7 @@ public final class Transports {
                                         tls, new TcpSocket(true, endpoint.listeners(), endpoint.budgets()), outcome));
             }
         };
-        // Not a channel that other threads write to: they would do so past the encryption.
+        // No direct writes from other threads: they would bypass the encryption.
         connect(address, timeoutMs, endpoint.loop(), NioSocketChannel::new, socket)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
@@ -171,7 +175,7 @@ public final class Transports {
         return new Bootstrap()
                 .group(loop)
                 .channelFactory(channels)
-                // A resolver would hear of the loop's end on a further thread, which would begin then.
+                // A resolver would start another thread when the loop shuts down.
                 .disableResolver()
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
@@ -198,7 +202,8 @@ public final class Transports {
     /**
      * Connects to a broker within this JVM. The future fails if there is none of this name.
      *
-     * @param name also with something behind it, such as {@code name/10.0.0.5}: for whom somebody in this JVM asks
+     * @param name may have a suffix, as in {@code name/10.0.0.5}, that names the remote client on whose behalf the
+     *     caller connects
      */
     public static Future<Void> connectInVm(String name, Endpoint endpoint) {
         Endpoint accepting = VM_ENDPOINTS.getOrDefault(name, VM_ENDPOINTS.get(name.replaceFirst("/.*", "")));

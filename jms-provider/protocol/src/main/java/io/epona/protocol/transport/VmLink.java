@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One end of a link inside the JVM: what one side writes is handed to the event loop of the other. Each end lives on its
- * own event loop. Frames are not checked, both ends are this library.
+ * One end of a link within the JVM: written frames are passed to the other end's event loop. Frames are not validated,
+ * because both ends are this library.
  */
 final class VmLink implements FrameLink, OutboundBudget.Backlog {
     private static final Logger LOGGER = LoggerFactory.getLogger(VmLink.class);
@@ -43,7 +43,7 @@ final class VmLink implements FrameLink, OutboundBudget.Backlog {
         this.loop = loop;
     }
 
-    /** Makes both ends of a link; each gets its listener on its own event loop before any frame can come. */
+    /** Creates both ends of a link. Each gets its listener on its own event loop before any frame can arrive. */
     static void connect(String name, Transports.Endpoint accepting, Transports.Endpoint connecting) {
         VmLink server = new VmLink(name, accepting.loop());
         VmLink client = new VmLink(name, connecting.loop());
@@ -67,7 +67,7 @@ final class VmLink implements FrameLink, OutboundBudget.Backlog {
         writtenBytes += frames.readableBytes();
         unreadBytes.addAndGet(frames.readableBytes());
         if (!Transports.execute(peer.loop, () -> peer.receive(frames))) {
-            // The other side has ended its event loop without a word, as a broker does that is stopped.
+            // The other side shut its event loop down without closing the link, as a stopped broker does.
             frames.release();
             loop.execute(this::end);
         }
