@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a node may start Aeron. One with sound files of its own may at once, and one whose files are lost or unfit after a
- * {@link Resync}. If no node has taken part before, the cluster is new, and all start together. For one thread, except for the
- * methods that say otherwise.
+ * Decides when a node may start Aeron: at once if its own files are sound, or after a {@link Resync} if they are lost
+ * or unfit. If no node has participated before, the cluster is new, and all nodes start together. Not thread-safe,
+ * except where stated.
  */
 final class Admission {
     private static final Logger LOGGER = LoggerFactory.getLogger(Admission.class);
@@ -55,7 +55,7 @@ final class Admission {
     }
 
     /**
-     * What others are told while Aeron is not running. Any thread.
+     * The state reported to peers while Aeron is not running. Any thread.
      *
      * @param hasPast whether the node has applied entries since it was admitted
      */
@@ -198,7 +198,7 @@ final class Admission {
         return areReady;
     }
 
-    /** The messages of a single broker become those of a cluster. */
+    /** Makes a single broker's journal the initial state of a new cluster. */
     private void restartHistory() throws IOException {
         try (OfflineReplica replica = new OfflineReplica(directory.journal())) {
             replica.restartHistory();

@@ -36,7 +36,7 @@ final class AeronAgents {
     private static final int DEFAULT_TERM_LENGTH = 1 << 20;
     private static final int ERROR_COUNTER_TYPE = 1001;
 
-    /** So long a start waits for a node that is missing. */
+    /** The minimum time for which a starting node waits for a missing one. */
     private static final long MIN_CANVASS_MS = 5_000;
 
     /** The agents share a thread, so none can miss another; but a paused process must not look as if they had. */
@@ -47,7 +47,7 @@ final class AeronAgents {
 
     private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** They say that a process is there, also for a while after it has been killed. */
+    /** Aeron's mark files, which claim that a process is running for a while after it has been killed. */
     private static final List<String> MARKS =
             List.of("archive/archive-mark.dat", "agreement/cluster-mark.dat", "agreement/cluster-mark-service-0.dat");
 

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * the node stops or must resync, and a {@link Watch} compares the node with the others meanwhile.
  */
 public final class AeronAgreement implements Agreement {
-    /** What the JVM of a node has to be started with. */
+    /** The JVM flags that a cluster node needs. */
     public static final List<String> JVM_FLAGS = List.of(
             "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED");
 
@@ -63,9 +63,9 @@ public final class AeronAgreement implements Agreement {
     }
 
     /**
-     * As the other one, for a node that compares its settings with those of the others.
+     * Creates a node that also compares its settings with those of its peers.
      *
-     * @param commonSettings for each key that must have the same value on all nodes, a hash of it; asked again and again
+     * @param commonSettings a hash of each setting that must be equal on all nodes, by key; called repeatedly
      * @throws IllegalArgumentException if a certificate file cannot be used
      */
     public AeronAgreement(ClusterSettings settings, Supplier<Map<String, Integer>> commonSettings) {
@@ -173,7 +173,7 @@ public final class AeronAgreement implements Agreement {
                 new ClusterView(settings.node(), own == null ? 0 : own.clusterId(), members, counters.read(dropped)));
     }
 
-    /** This node, as the others and the watch see it. */
+    /** This node, as its peers and the health monitor see it. */
     private final class Self implements NodePort.Node, Watch.Node {
         @Override
         public Optional<Membership> membership() {

@@ -190,7 +190,7 @@ final class AeronNode implements AutoCloseable {
         return isStopping;
     }
 
-    /** What made the service fail, which no restart mends; null if nothing did. */
+    /** The failure of the service, which a restart cannot fix, or null. */
     Throwable fault() {
         return fault;
     }

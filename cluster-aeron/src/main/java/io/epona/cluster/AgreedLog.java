@@ -19,8 +19,9 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Is given by Aeron what the nodes have agreed on, and passes on what counts. Aeron would swallow an exception and go on with
- * the next message, so that this node differed from the others for ever: any fault ends the node's part in the agreement.
+ * The clustered service: receives committed Raft entries from Aeron, and queues the complete batches. Aeron would
+ * swallow an exception and continue with the next entry, so that this node diverged silently; any failure therefore
+ * takes the node out of the cluster.
  */
 final class AgreedLog implements ClusteredService {
     private static final int SNAPSHOT_CHUNK = 32 * 1024;
@@ -139,12 +140,12 @@ final class AgreedLog implements ClusteredService {
 
     @Override
     public void onSessionOpen(ClientSession session, long timestamp) {
-        // Whoever leads says so by what it proposes.
+        // The leader is identified by its proposals.
     }
 
     @Override
     public void onSessionClose(ClientSession session, long timestamp, CloseReason reason) {
-        // The proposer hears it as well, and opens another.
+        // The proposer is notified too, and opens another session.
     }
 
     @Override
@@ -154,11 +155,11 @@ final class AgreedLog implements ClusteredService {
 
     @Override
     public void onRoleChange(Cluster.Role newRole) {
-        // It comes late when this node is cut off; the counter of the role is quicker.
+        // This callback comes late on a partitioned node; the role counter is quicker.
     }
 
     @Override
     public void onTerminate(Cluster terminated) {
-        // Nobody ends all nodes at once.
+        // The cluster is never terminated as a whole.
     }
 }

@@ -3,9 +3,9 @@ package io.epona.cluster;
 import java.util.stream.IntStream;
 
 /**
- * Where a node listens for the others.
+ * The address of a node's cluster ports.
  *
- * @param port the first of {@link #PORTS} in a row
+ * @param port the first of {@link #PORTS} consecutive ports
  */
 public record ClusterMember(String host, int port) {
     /** How many ports a node takes, all for UDP; the first one for TCP as well. */

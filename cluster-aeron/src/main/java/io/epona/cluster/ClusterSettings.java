@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Which nodes a cluster has, and which of them this one is.
+ * The members of a cluster, and this node's place and settings in it.
  *
- * @param node number of this node among the members, from 0 on
- * @param members the same on all nodes, in the same order
- * @param directory where this node keeps its part of the agreement
- * @param logLength of the common log, this much is kept, so that a node that was away can catch up
- * @param heartbeatTimeoutMs after such a silence of the leader the others elect another one
+ * @param node this node's index among the members, from 0
+ * @param members identical on all nodes, in the same order
+ * @param directory where this node keeps its Raft state
+ * @param logLength how many bytes of the Raft log are retained, so that a lagging node can catch up
+ * @param heartbeatTimeoutMs the election timeout: how long the leader may be silent before followers elect another
  */
 public record ClusterSettings(
         int node,
@@ -26,7 +26,7 @@ public record ClusterSettings(
         long logLength,
         int heartbeatTimeoutMs,
         NetworkSettings network) {
-    /** The shortest log, in bytes: files of the log are dropped as a whole. */
+    /** The minimum Raft log size in bytes; the log is purged in whole files. */
     public static final long MIN_LOG_LENGTH = 64L << 20;
 
     private static final int MIN_MEMBERS = 3;
@@ -38,7 +38,7 @@ public record ClusterSettings(
     private static final int MAX_LOG_FILE_LENGTH = 64 << 20;
     private static final int LOG_FILES = 8;
 
-    /** So many files of the Raft log have to find room, or Aeron might fail in the middle of one. */
+    /** The disk must have room for this many Raft log files, or Aeron might fail in the middle of one. */
     private static final int RESERVE_FILES = 4;
 
     /** With {@link NetworkSettings#DEFAULT}. */

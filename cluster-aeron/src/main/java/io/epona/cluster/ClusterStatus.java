@@ -13,20 +13,20 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a cluster is doing, as one of its nodes sees it. Only the node that leads knows how far the others are.
+ * The status of a cluster, as reported by a node on this machine. Only the leader knows the positions of the others.
  *
- * @param node which one was asked
- * @param leader which one leads, -1 if none is known
+ * @param node the reporting node
+ * @param leader the leader, or -1 if none is known
  * @param members in the order of their numbers
  */
 public record ClusterStatus(int node, int leader, List<Member> members) {
     /**
-     * A node.
+     * One member's status.
      *
-     * @param address where it hears the others
-     * @param term the last in which it was heard, -1 if it was not
-     * @param logPosition how much of the common log it has
-     * @param silentMs since when it has said nothing of that
+     * @param address its consensus endpoint
+     * @param term the last term in which it responded, or -1
+     * @param logPosition how much of the Raft log it has
+     * @param silentMs the time since it last reported that position
      */
     public record Member(int number, String address, long term, long logPosition, long silentMs) {
         /** Asks the node for its effects versions; empty if it does not respond within 1.5 s. */
@@ -35,18 +35,18 @@ public record ClusterStatus(int node, int leader, List<Member> members) {
         }
     }
 
-    /** Whether the node that was asked leads, so that it knows of the others. */
+    /** Whether the reporting node is the leader, and so knows the others' positions. */
     public boolean isOfLeader() {
         return node == leader;
     }
 
-    /** How far a member is behind the one that leads, in bytes of the common log. */
+    /** A member's lag behind the leader, in bytes of the Raft log. */
     public long lag(Member member) {
         return Math.max(0, members.get(leader).logPosition() - member.logPosition());
     }
 
     /**
-     * Asks a node that runs on this machine.
+     * Queries a node that runs on this machine.
      *
      * @param data its data directory
      * @throws IOException if no node runs there

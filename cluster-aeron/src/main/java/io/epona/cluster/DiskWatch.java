@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a node without disk space stand aside while a quorum has some. If no quorum has, the leader rejects sends, so that consumers
- * can still make room. For one thread, except for {@link #shortage}.
+ * Suspends a node whose disk is full as long as a quorum has space. If no quorum has, the leader rejects sends, so that
+ * consumers can still free space. Not thread-safe, except for {@link #shortage}.
  */
 final class DiskWatch {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatch.class);
@@ -30,7 +30,7 @@ final class DiskWatch {
         reserve = context.settings().diskReserve();
     }
 
-    /** Why the cluster takes no more messages; empty if it does. */
+    /** The reason why the cluster rejects sends, or an empty string. */
     String shortage() {
         return shortage;
     }
@@ -41,7 +41,7 @@ final class DiskWatch {
         isFull = usable < (isFull ? 2 * reserve : reserve);
         if (isAside && !isFull) {
             isAside = false;
-            LOGGER.warn("disk has room again, node comes back: usable={}", usable);
+            LOGGER.warn("disk has room again, node rejoins: usable={}", usable);
         }
         return new NodeHealth(isFull, usable, settings);
     }
@@ -58,7 +58,7 @@ final class DiskWatch {
         if (isFull && !isAside && isEnough) {
             isAside = true;
             LOGGER.warn(
-                    "disk is full, node stands aside until there is room: usable={} required={} directory={}",
+                    "disk is full, node is suspended until there is room: usable={} required={} directory={}",
                     usable,
                     2 * reserve,
                     context.settings().directory().getParent());
@@ -68,7 +68,7 @@ final class DiskWatch {
                 .map(leader -> leader.details().diskUsage())
                 .orElse(0L);
         long ownUsage = isAside && needed > 0 ? context.directory().diskUsage() : 0;
-        // Its own backlog may be what fills the disk, and it cannot apply the consumption while it stands aside.
+        // Its own backlog may be what fills the disk, and it cannot apply acknowledgements while it is suspended.
         if (ownUsage > needed && ownUsage + usable >= needed + 2 * reserve) {
             membership.resync(new ResyncException(
                     ResyncReason.DISK_FULL,

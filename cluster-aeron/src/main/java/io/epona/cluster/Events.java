@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What was agreed and this node has yet to hear, from Aeron's thread to the node's own. */
+/** Committed events that this node has yet to apply, queued from the Raft thread to the node's own. */
 final class Events {
     private static final long MAX_LENGTH = 64L << 20;
 
@@ -18,9 +18,9 @@ final class Events {
         this.onAdded = onAdded;
     }
 
-    /** Something that all nodes hear in the same order. */
+    /** An event that all nodes apply in the same order. */
     sealed interface Event {
-        /** How much memory it takes, about. */
+        /** Its approximate size in memory. */
         default int length() {
             return 0;
         }
@@ -29,7 +29,7 @@ final class Events {
     /** A term begins. */
     record Term(long number) implements Event {}
 
-    /** A batch is agreed. */
+    /** A batch is committed. */
     record Batch(Place place, byte[] bytes, long logPosition) implements Event {
         @Override
         public int length() {
@@ -37,13 +37,10 @@ final class Events {
         }
     }
 
-    /** The place was noted, so that a restart need not begin before it. */
+    /** A snapshot was taken, so a restart need not replay the log before it. */
     record Snapshot(long logPosition) implements Event {}
 
-    /**
-     * Whether so much waits that no more should be added. Whoever waits for room falls behind the others, and gets what it has
-     * missed from their disks.
-     */
+    /** Whether the queue is full. The node then falls behind, and later catches up from the leader's Raft log. */
     boolean isFull() {
         return length.get() > MAX_LENGTH;
     }

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in its cluster, from its join until it stops or leaves to resync. One thread applies what is committed to the
- * {@link Agreement.Member}, which may hold it up, and restarts Aeron when that is needed. The methods are for any thread.
+ * A node's participation in its cluster, from its join until it stops or leaves to resync. One thread applies committed
+ * events to the {@link Agreement.Member}, which may block it, and restarts Aeron when needed. The methods are
+ * thread-safe.
  */
 final class Membership implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Membership.class);
@@ -327,7 +328,7 @@ final class Membership implements AutoCloseable {
 
     private void stopLeading() {
         if (leadingTerm != AeronNode.NOT_LEADER) {
-            LOGGER.info("node does not lead any more: term={}", leadingTerm);
+            LOGGER.info("node is no longer the leader: term={}", leadingTerm);
             leadingTerm = AeronNode.NOT_LEADER;
             member.onDeposed();
         }

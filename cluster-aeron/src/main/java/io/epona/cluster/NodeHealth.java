@@ -7,17 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a node at work says of its machine.
+ * The health that a running node reports.
  *
  * @param isFull whether its disk has no room for more messages
  * @param usableSpace of that disk, in bytes
- * @param settings those that must be the same on all nodes: for each key a hash of its value
+ * @param settings a hash of each setting that must be equal on all nodes, by key
  */
 record NodeHealth(boolean isFull, long usableSpace, Map<String, Integer> settings) {
-    /** Of a node that does not tell: it is taken for healthy. */
+    /** For a node that reports no health; it is assumed to be healthy. */
     static final NodeHealth UNKNOWN = new NodeHealth(false, 0, Map.of());
 
-    /** No number of a node, with which the answer of an earlier version begins. */
+    /** Distinguishes this response from an earlier release's, which starts with a node number. */
     private static final int MARK = 0x4845414C;
 
     void write(DataOutput out) throws IOException {

@@ -5,7 +5,7 @@ import io.epona.cluster.files.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What a node shares with itself while it runs: memory if there is some with a file system, else files. */
+/** Aeron's shared-memory directory of a running node; on disk where there is no memory file system. */
 public final class NodeMemory {
     private NodeMemory() {}
 
@@ -14,7 +14,7 @@ public final class NodeMemory {
         return CommonContext.getAeronDirectoryName() + "-epona-" + node.port();
     }
 
-    /** Frees that of a node on this machine which was killed and does not come back. */
+    /** Deletes the directory of a local node that was killed and will not restart. */
     public static void free(ClusterMember node) throws IOException {
         NodeDirectory.delete(Path.of(directory(node)));
     }

@@ -5,21 +5,18 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * What a node says of itself to one that wants to begin.
+ * The state that a node reports to one that is about to join.
  *
- * @param node its number
- * @param members as it was told of them
- * @param journalId of its journal, 0 if there is none
- * @param term its leadership term; an earlier release tells it only as the leader
+ * @param term its leadership term; an earlier release reports it only as the leader
  * @param agreed its commit position
- * @param logStart where its Raft log begins; an earlier release tells it only as the leader
+ * @param logStart where its Raft log begins; an earlier release reports it only as the leader
  */
 record NodeState(int node, String members, Phase phase, long journalId, long term, long agreed, long logStart) {
     /** How far a node has come. */
     enum Phase {
-        /** It has no past, and does not know yet how that of all others is. */
+        /** It has no data, and does not know yet whether the others have. */
         NEW,
-        /** It has no past, and neither has any other. */
+        /** Neither it nor any other node has data. */
         READY,
         /** It has one. */
         FOLLOWS,

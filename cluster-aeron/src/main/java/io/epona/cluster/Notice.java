@@ -2,7 +2,7 @@ package io.epona.cluster;
 
 import java.util.concurrent.TimeUnit;
 
-/** A state that is looked at again and again, and of which the log is to tell when it begins. Thread-safe. */
+/** Logs a repeatedly observed condition only when it changes. Thread-safe. */
 final class Notice {
     /** States that take turns are not told more often. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
@@ -10,7 +10,7 @@ final class Notice {
     private String told = "";
     private long toldNs;
 
-    /** Whether to tell of a state: it is another one than was told last. */
+    /** Whether the condition differs from the one that was logged last. */
     synchronized boolean isDue(String state) {
         long nowNs = System.nanoTime();
         if (state.equals(told) || !told.isEmpty() && nowNs - toldNs < PAUSE_NS) {

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node proposes while it leads. Aeron says of nothing that it was taken; it drops silently what comes for a session
- * that is over. So a batch is kept until it is agreed, and all that are kept are offered again on each new session.
+ * The leader's uncommitted proposals. Aeron does not acknowledge an ingress message, and silently drops one for a
+ * closed session. So a batch is kept until it is committed, and all kept batches are offered again on each new session.
  * Confined to the Raft thread, except for {@link #add}.
  */
 final class Proposals {
@@ -59,7 +59,7 @@ final class Proposals {
         incoming.add(new Proposal(place, batch));
     }
 
-    /** A batch is agreed, and with it all before. */
+    /** A batch is committed, and with it all earlier ones. */
     void onAgreed(Place place) {
         removeUpTo(place, offered);
         if (offered.isEmpty()) {

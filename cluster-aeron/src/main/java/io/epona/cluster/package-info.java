@@ -1,2 +1,2 @@
-/** Agreement of a broker's nodes by Aeron Cluster. All of Epona that needs flags of the JVM is here. */
+/** Raft consensus between a broker's nodes, on Aeron Cluster. This is the only part of Epona that needs JVM flags. */
 package io.epona.cluster;

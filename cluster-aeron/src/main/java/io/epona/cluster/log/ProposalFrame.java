@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A part of a batch as it goes through the agreement: the format's version, the number of the part with the highest bit set in
- * the last one, both in 4 bytes, the batch's term and number in 8 each, and the content.
+ * A fragment of a batch in the Raft log: the format version (4 bytes), the fragment index with the highest bit set on
+ * the last one (4), the batch's term and sequence number (8 each), and the content.
  */
 public final class ProposalFrame {
     public static final int HEADER_LENGTH = 24;

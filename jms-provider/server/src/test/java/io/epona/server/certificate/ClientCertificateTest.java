@@ -70,7 +70,7 @@ class ClientCertificateTest {
             use(new EponaConnectionFactory(showing(certificates.alice, broker)).createContext());
 
             String text = refusal("EPONA-1016", trusting(broker));
-            assertTrue(text.contains("refuses the certificate, or wants one"), text);
+            assertTrue(text.contains("rejected the certificate, or requires one"), text);
         }
     }
 

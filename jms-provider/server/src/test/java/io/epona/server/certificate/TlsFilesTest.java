@@ -171,7 +171,7 @@ class TlsFilesTest {
         assertRefused("password wrong", store, null, file("wrong", "wrong\n"));
         assertRefused("password", store, null, null);
         assertRefused("no private key in the store", storeWithoutKey(), null, password);
-        assertRefused("a store has its key in it", store, file("key.pem", key(ec)), password);
+        assertRefused("a key store contains its key", store, file("key.pem", key(ec)), password);
     }
 
     @Test

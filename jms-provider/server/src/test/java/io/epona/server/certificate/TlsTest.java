@@ -99,7 +99,7 @@ class TlsTest {
             try (JMSContext context = factory.createContext()) {
                 assertSendsAndReceives(context, "trusted");
                 // A factory without the context must not share the socket that is open.
-                assertContains("not trusted", refusal("EPONA-1016", broker.uri()));
+                assertContains("untrusted CA", refusal("EPONA-1016", broker.uri()));
 
                 factory.setUrl(broker.uri() + "?tlsHostName=other.example");
                 JMSRuntimeException e = assertThrows(JMSRuntimeException.class, factory::createContext);

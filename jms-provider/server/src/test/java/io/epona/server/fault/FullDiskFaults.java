@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Disks fill up, and get room again. */
 final class FullDiskFaults {
-    private static final String FULL = "disk is full, node stands aside";
+    private static final String FULL = "disk is full, node is suspended";
     private static final String FREED = "disk has room again";
 
     /** Below the 64 MiB that a node with the shortest Raft log reserves, but enough for every write. */

@@ -202,7 +202,7 @@ class SearchIndexTest extends SmallSegmentsTest {
             JMSException e = assertThrows(
                     JMSException.class,
                     () -> admin.setQueueProperties("orders", true, Map.of("indexedProperties", names)));
-            assertTrue(e.getMessage().contains("allowed=names of properties with commas between them"), e.getMessage());
+            assertTrue(e.getMessage().contains("allowed=comma-separated property names"), e.getMessage());
         }
     }
 }
