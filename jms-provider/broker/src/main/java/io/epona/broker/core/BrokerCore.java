@@ -10,7 +10,6 @@ import io.epona.broker.admin.ScheduleRequests;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.Confirmations;
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.Gathering;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.BacklogIndexer;
@@ -42,6 +41,7 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.schedule.Timetable;
 import io.epona.broker.session.Access;
 import io.epona.broker.session.Answers;
+import io.epona.broker.session.BranchRequestDecoder;
 import io.epona.broker.session.BranchRequests;
 import io.epona.broker.session.Browsing;
 import io.epona.broker.session.ClientRequests;
@@ -82,42 +82,26 @@ import org.agrona.concurrent.EpochClock;
  * journal, hands out messages and lets the answers go. What depends on the disk follows in {@link #onDurable}.
  */
 public final class BrokerCore {
-
-    /** With no more than these waiting for the disk, and nothing to be told, the loop may as well wait with them. */
-    private static final int FEW_WAITING = 2;
-
-    /** So long acknowledgements that nobody waits for may be kept back. */
-    private static final int PATIENCE_MS = 5;
-
-    private static final int UPKEEP_PAUSE_MS = 1;
-    /** How many producers one duty cycle forgets. */
-    private static final int FORGET_LIMIT = 1_000;
-
     private static final long STOP_PAUSE_NS = 100_000;
 
     private final BrokerLoop loop;
     private final EpochClock clock;
     private final Journal journal;
     private final IndexedLog log;
+    private final BrokerState state;
     private final Service service;
     private final Latecomers latecomers;
     private final TemporaryRequests temporaryRequests;
     private final Gate gate;
     private final Connections connections;
-    private final Reclaim reclaim;
     private final Checkpoints checkpoints;
     private final BrokerAudit audit;
     private final Quarantine quarantine;
-    private final DueMessages dueMessages;
-    private final Overflow overflow;
-    private final BacklogIndexer backlogIndexer;
     private final Timetable timetable;
-    private final Gathering gathering;
+    private final DutyCycle dutyCycle;
     private final FormerHolders formerHolders;
     private final Leadership leadership = new Leadership();
     private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
-    private boolean isUpkeepScheduled;
-    private boolean isWriteScheduled;
 
     /**
      * Rebuilds the state from the journal.
@@ -130,7 +114,7 @@ public final class BrokerCore {
         this.clock = clock;
         Deadlines deadlines = new Deadlines();
         Policies policies = new Policies(settings.destinations());
-        BrokerState state = BrokerState.begin(settings, policies, deadlines, this::onWork, clock);
+        this.state = BrokerState.begin(settings, policies, deadlines, this::onWork, clock);
         Recovery recovery = new Recovery(state);
         this.journal = opener.open(recovery);
         recovery.finish(clock.time());
@@ -149,9 +133,9 @@ public final class BrokerCore {
         Deliveries deliveries =
                 new Deliveries(log, clock, policies, new Deliveries.Ends(removal, expiry, returns, traffic), reader);
         Backlogs backlogs = state.destinations().targets().backlogs();
-        this.overflow = new Overflow(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
-        this.backlogIndexer = new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
-        this.dueMessages = new DueMessages(deadlines, expiry, loop, clock);
+        Overflow overflow = new Overflow(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
+        BacklogIndexer backlogIndexer = new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
+        DueMessages dueMessages = new DueMessages(deadlines, expiry, loop, clock);
         this.service = serve(
                 settings,
                 new Access(settings.users(), new FailureBrake(clock)),
@@ -161,26 +145,27 @@ public final class BrokerCore {
                 space(settings, state, reader, throttle));
         this.latecomers = new Latecomers(loop, state, deliveries, throttle, log, clock, settings.isDurable());
         this.temporaryRequests = new TemporaryRequests(state.destinations(), deliveries);
-        this.gathering = new Gathering(service.confirmations(), loop);
         this.connections = new Connections(service);
         this.formerHolders = new FormerHolders(service, connections);
         throttle.heap().countBy(new HeapCensus(state, connections));
-        this.timetable = timetable(state, throttle);
+        this.timetable = timetable(throttle);
         this.gate = new Gate(service, connections, requests(policies));
         List<Recorded> recorded = new ArrayList<>(state.recorded());
         recorded.add(connections);
         RetainedLog retained = new RetainedLog(journal, policies, clock);
         retained.keepFor(log.pins()::oldest, state);
-        this.reclaim = new Reclaim(journal, state, recorded, retained, loop::nanoTime);
+        Reclaim reclaim = new Reclaim(journal, state, recorded, retained, loop::nanoTime);
         this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
         this.quarantine = new Quarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerAudit(state, journal, recovery.nameless());
+        JournalMaintenance maintenance =
+                new JournalMaintenance(settings, loop, log, reclaim, checkpoints, formerHolders);
+        this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance, clock);
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 
     /** All that clients and administrators can ask for, each with what it needs. */
     private ClientRequests requests(Policies policies) {
-        BrokerState state = service.state();
         Deliveries deliveries = service.deliveries();
         Throttle throttle = service.throttle();
         Branches branches = service.branches();
@@ -201,7 +186,7 @@ public final class BrokerCore {
                         new Beginnings(state, latecomers, log, isDurable, loop, answers),
                         new ScheduleRequests(state, timetable, answers),
                         new ClusterRequests(leadership, loop, answers),
-                        new BranchRequests(branches, completion, loop, answers),
+                        new BranchRequestDecoder(new BranchRequests(branches, completion, loop, answers)),
                         new Reports(subjects, leadership, service.settings(), service.access(), answers, clock)));
     }
 
@@ -210,15 +195,15 @@ public final class BrokerCore {
                 loop,
                 service.throttle(),
                 clock,
-                service.state().branches(),
+                state.branches(),
                 new Inquiries.State(
-                        service.state().destinations(),
-                        service.state().publisher(),
-                        service.state().producers(),
-                        service.state().effects()));
+                        state.destinations(),
+                        state.publisher(),
+                        state.producers(),
+                        state.effects()));
     }
 
-    private Timetable timetable(BrokerState state, Throttle throttle) {
+    private Timetable timetable(Throttle throttle) {
         return new Timetable(
                 loop,
                 throttle,
@@ -279,7 +264,7 @@ public final class BrokerCore {
     /** Checks the log in the background from now on, unless the rate is 0 or there is no disk. Any thread. */
     public void scrubAt(long bytesPerSecond) {
         if (bytesPerSecond > 0 && service.settings().isDurable()) {
-            new Scrubber(journal, service.state().stores().damage(), loop, clock, bytesPerSecond).begin();
+            new Scrubber(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
         }
     }
 
@@ -324,15 +309,14 @@ public final class BrokerCore {
         latecomers.resume();
         timetable.begin();
         inquiries().begin();
-        service.state().destinations().temporaries().awaitOwners();
+        state.destinations().temporaries().awaitOwners();
         loop.schedule(service.settings().resumeGraceMs(), temporaryRequests::endAbandoned);
     }
 
     private void activateFormat() {
-        service.state()
-                .effects()
+        state.effects()
                 .format()
-                .activate(commonVersion.getAsInt(), service.state().effects());
+                .activate(commonVersion.getAsInt(), state.effects());
     }
 
     /** A client has connected. Its frames go to the handler. */
@@ -343,109 +327,10 @@ public final class BrokerCore {
     /** Ends a duty cycle: effects go to the disk, messages and answers to the clients. */
     public void endCycle() {
         DutyCycleEvent event = FlightRecording.isOn() ? DutyCycleEvent.begun() : null;
-        work();
+        activateFormat();
+        dutyCycle.run();
         if (event != null) {
             event.commit();
-        }
-    }
-
-    private void work() {
-        activateFormat();
-        service.state().publisher().endCycle();
-        // Before expiry and again before each dispatch: a new value replaces the old one even if it leaves at once.
-        backlogIndexer.run();
-        dueMessages.release();
-        int waitingCount = service.confirmations().count();
-        // Senders hear of what is safe before others get it: what is handed out keeps the loop busy, and often their
-        // socket.
-        confirm();
-        if (service.deliveries().isLong()) {
-            loop.flush();
-        }
-        if (service.confirmations().count() > FEW_WAITING) {
-            // Meanwhile the disk can work.
-            journal.flush(service.state().effects().takeDemand());
-        }
-        long handedOut = service.deliveries().handedOutCount();
-        boolean isTold = service.confirmations().takeToldAhead();
-        backlogIndexer.run();
-        boolean isBusy = service.deliveries().dispatch()
-                || isTold
-                || service.deliveries().handedOutCount() != handedOut
-                || waitingCount > FEW_WAITING;
-        boolean mayWait = mayWait(isBusy);
-        if (isBusy && !mayWait) {
-            journal.flush(service.state().effects().takeDemand());
-        } else if (!mayWait && journal.flushHere(service.state().effects().takeDemand())) {
-            service.deliveries().onDurable();
-        }
-        confirm();
-        service.throttle().reopen();
-        service.pace().release();
-        if (service.state().destinations().targets().release()) {
-            loop.requestCycle();
-        }
-        if (backlogIndexer.run() | service.deliveries().dispatch() | overflow.run()) {
-            loop.requestCycle();
-        }
-        forgetProducers();
-        keepUp();
-        if (!mayWait) {
-            // Dispatch may have taken expired messages off the books, and reclaim may have copied some.
-            journal.flush(service.state().effects().takeDemand());
-        }
-        dueMessages.arm();
-    }
-
-    private void confirm() {
-        if (service.confirmations().release(journal.durablePosition())) {
-            gathering.onAnswered();
-        }
-    }
-
-    /** Whether what there is to write may wait for more, which then takes no sync of its own. */
-    private boolean mayWait(boolean isBusy) {
-        if (service.state().effects().areAllPatient() && service.confirmations().count() == 0) {
-            if (!isWriteScheduled) {
-                isWriteScheduled = true;
-                loop.schedule(PATIENCE_MS, this::writePatient);
-            }
-            return true;
-        }
-        if (!isBusy && service.state().effects().isAnyUrgent() && gathering.isWorthwhile()) {
-            // Sockets are read before that.
-            loop.schedule(0, () -> {});
-            return true;
-        }
-        return false;
-    }
-
-    private void writePatient() {
-        isWriteScheduled = false;
-        journal.flush(service.state().effects().takeDemand());
-    }
-
-    /** Clients that were lost long ago do not come back. */
-    private void forgetProducers() {
-        long untilMs = clock.time() - service.settings().transactions().producerRetentionMs();
-        if (!service.state()
-                .producers()
-                .forgetAbandoned(untilMs, service.state().effects(), FORGET_LIMIT)) {
-            loop.requestCycle();
-        }
-    }
-
-    /** A little of the work that nobody waits for. */
-    private void keepUp() {
-        if (!service.settings().isDurable() || formerHolders.areAwaited()) {
-            return;
-        }
-        log.endCycle();
-        boolean isReclaimDue = reclaim.step();
-        boolean isCheckpointDue = checkpoints.step();
-        if ((isReclaimDue || isCheckpointDue) && !isUpkeepScheduled) {
-            isUpkeepScheduled = true;
-            loop.schedule(UPKEEP_PAUSE_MS, () -> isUpkeepScheduled = false);
         }
     }
 

@@ -1,9 +1,13 @@
 package io.epona.broker.core;
 
+import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.destination.Destinations;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.session.Connections;
 import io.epona.broker.session.Service;
 import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectWriter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.slf4j.Logger;
@@ -13,24 +17,30 @@ import org.slf4j.LoggerFactory;
 final class FormerHolders {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormerHolders.class);
 
-    private final Service service;
+    private final CoreSettings settings;
+    private final BrokerLoop loop;
+    private final EffectWriter effects;
+    private final Destinations destinations;
     private final Connections connections;
     private final Queue<MessageQueue> queues = new ArrayDeque<>();
 
     FormerHolders(Service service, Connections connections) {
-        this.service = service;
+        this.settings = service.settings();
+        this.loop = service.loop();
+        this.effects = service.state().effects();
+        this.destinations = service.state().destinations();
         this.connections = connections;
     }
 
     /** The broker begins to serve: waits for them until the grace period is over. */
     void await() {
-        for (MessageQueue queue : service.state().destinations().durableQueues()) {
+        for (MessageQueue queue : destinations.durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
                 queues.add(queue);
             }
         }
         if (!queues.isEmpty()) {
-            service.loop().schedule(service.settings().resumeGraceMs(), this::giveUp);
+            loop.schedule(settings.resumeGraceMs(), this::giveUp);
         }
     }
 
@@ -42,13 +52,13 @@ final class FormerHolders {
                 if (!connections.isAttached(connection, queue)) {
                     LOGGER.info(
                             "consumer not seen again since the restart: client={} queue={}", connection, queue.name());
-                    service.state().effects().consumersDetached(connection, queue.number());
-                    queue.withhold(0, service.state().effects().lastPosition());
+                    effects.consumersDetached(connection, queue.number());
+                    queue.withhold(0, effects.lastPosition());
                 }
                 queue.awaitedHolders().remove(connection);
             }
         }
-        service.loop().requestCycle();
+        loop.requestCycle();
     }
 
     /** Until all former consumers are back or given up, the oldest of the log may be all that tells of them. */

@@ -1,41 +1,29 @@
 package io.epona.broker.session;
 
 import io.epona.broker.agent.BrokerLoop;
-import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.RefusedException;
-import io.epona.broker.agent.ViolationException;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.transaction.Branch;
 import io.epona.broker.transaction.BranchAnswer;
 import io.epona.broker.transaction.BranchCompletion;
 import io.epona.broker.transaction.Branches;
-import io.epona.broker.transaction.Range;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.BranchXid;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Inquiry;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchEnd;
-import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.protocol.wire.CompleteBranchDecoder;
-import io.epona.protocol.wire.EndBranchDecoder;
-import io.epona.protocol.wire.ListBranchesDecoder;
-import io.epona.protocol.wire.MessageHeaderDecoder;
-import io.epona.protocol.wire.StartBranchDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decodes what a client says about branches, has it done, and answers. */
-public final class BranchRequests implements RequestHandler {
+public final class BranchRequests {
     private static final Logger LOGGER = LoggerFactory.getLogger(BranchRequests.class);
 
     /** Nobody waits for the answer. */
@@ -51,10 +39,6 @@ public final class BranchRequests implements RequestHandler {
     private final BrokerLoop loop;
     private final Answers answers;
     private final BranchFrames frames = new BranchFrames();
-    private final StartBranchDecoder start = new StartBranchDecoder();
-    private final EndBranchDecoder end = new EndBranchDecoder();
-    private final CompleteBranchDecoder complete = new CompleteBranchDecoder();
-    private final ListBranchesDecoder list = new ListBranchesDecoder();
 
     public BranchRequests(Branches branches, BranchCompletion completion, BrokerLoop loop, Answers answers) {
         this.branches = branches;
@@ -63,69 +47,12 @@ public final class BranchRequests implements RequestHandler {
         this.answers = answers;
     }
 
-    @Override
-    public boolean handle(Connection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
-        int body = offset + Protocol.HEADER_LENGTH;
-        int length = header.blockLength();
-        int version = header.version();
-        switch (header.templateId()) {
-            case StartBranchDecoder.TEMPLATE_ID -> start(connection, start.wrap(buffer, body, length, version));
-            case EndBranchDecoder.TEMPLATE_ID -> end(connection, end.wrap(buffer, body, length, version));
-            case CompleteBranchDecoder.TEMPLATE_ID ->
-                complete(connection, complete.wrap(buffer, body, length, version));
-            case ListBranchesDecoder.TEMPLATE_ID -> list(connection, list.wrap(buffer, body, length, version));
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    void start(Connection connection, ClientSession session, long request, Branches.Start start) {
+        answer(connection, session, request, branches.start(session, start));
     }
 
-    private void start(Connection connection, StartBranchDecoder frame) {
-        long request = frame.request();
-        ClientSession session = connection.session((int) frame.session());
-        int part = (int) frame.part();
-        BranchStart kind = KnownValue.of(frame::start, BranchStart.NULL_VAL);
-        long timeoutMs = frame.timeoutMs();
-        int formatId = frame.formatId();
-        byte[] globalId = new byte[frame.globalIdLength()];
-        frame.getGlobalId(globalId, 0, globalId.length);
-        byte[] qualifier = new byte[frame.qualifierLength()];
-        frame.getQualifier(qualifier, 0, qualifier.length);
-        if (timeoutMs < 0) {
-            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
-        }
-        Branches.Start wanted = new Branches.Start(xid(formatId, globalId, qualifier), part, kind, timeoutMs);
-        answer(connection, session, request, branches.start(session, wanted));
-    }
-
-    private static BranchXid xid(int formatId, byte[] globalId, byte[] qualifier) {
-        try {
-            return BranchXid.of(formatId, globalId, qualifier);
-        } catch (IllegalArgumentException e) {
-            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, e.getMessage());
-        }
-    }
-
-    private void end(Connection connection, EndBranchDecoder frame) {
-        long request = frame.request();
-        ClientSession session = connection.session((int) frame.session());
-        int part = (int) frame.part();
-        BranchEnd kind = KnownValue.of(frame::end, BranchEnd.NULL_VAL);
-        boolean isDoomed = frame.doomed() != 0;
-        long sendCount = frame.sendCount();
-        int formatId = frame.formatId();
-        List<Range> ranges = new ArrayList<>();
-        for (EndBranchDecoder.RangesDecoder range : frame.ranges()) {
-            ranges.add(new Range((int) range.consumer(), range.from(), range.to()));
-        }
-        byte[] globalId = new byte[frame.globalIdLength()];
-        frame.getGlobalId(globalId, 0, globalId.length);
-        byte[] qualifier = new byte[frame.qualifierLength()];
-        frame.getQualifier(qualifier, 0, qualifier.length);
-        Branches.End wanted =
-                new Branches.End(xid(formatId, globalId, qualifier), part, kind, isDoomed, sendCount, ranges);
-        answer(connection, session, request, branches.end(session, wanted));
+    void end(Connection connection, ClientSession session, long request, Branches.End end) {
+        answer(connection, session, request, branches.end(session, end));
     }
 
     /** Neither a start nor an end promises anything that must be durable. */
@@ -135,17 +62,9 @@ public final class BranchRequests implements RequestHandler {
         }
     }
 
-    private void complete(Connection connection, CompleteBranchDecoder frame) {
-        long request = frame.request();
-        ClientSession session = connection.session((int) frame.session());
-        BranchVerb verb = KnownValue.of(frame::verb, BranchVerb.NULL_VAL);
-        long parts = frame.parts();
-        int formatId = frame.formatId();
-        byte[] globalId = new byte[frame.globalIdLength()];
-        frame.getGlobalId(globalId, 0, globalId.length);
-        byte[] qualifier = new byte[frame.qualifierLength()];
-        frame.getQualifier(qualifier, 0, qualifier.length);
-        BranchXid xid = xid(formatId, globalId, qualifier);
+    /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
+    void complete(
+            Connection connection, ClientSession session, long request, BranchVerb verb, BranchXid xid, long parts) {
         complete(connection, session, new Completion(request, verb, xid, parts, loop.nanoTime()));
     }
 
@@ -204,10 +123,7 @@ public final class BranchRequests implements RequestHandler {
         return verb == BranchVerb.OPERATOR_COMMIT || verb == BranchVerb.OPERATOR_ROLLBACK;
     }
 
-    private void list(Connection connection, ListBranchesDecoder frame) {
-        long request = frame.request();
-        ClientSession session = connection.session((int) frame.session());
-        boolean isAll = frame.all() != 0;
+    void list(Connection connection, ClientSession session, long request, boolean isAll) {
         answers.readOnly(connection, request, () -> {
             // What is prepared any transaction manager may see: it has to recover.
             if (isAll) {

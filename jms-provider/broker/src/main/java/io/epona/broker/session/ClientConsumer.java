@@ -67,7 +67,7 @@ final class ClientConsumer implements DeliveryTarget {
         this.consumer = new QueueConsumer(source.queue(), this, source.filter());
         this.isLoaded = false;
         this.selector = source.filter() == null ? "" : source.filter().toString();
-        this.sinceMs = service.branches().store().nowMs();
+        this.sinceMs = service.nowMs();
         source.queue().attach(consumer);
         if (subscription != null) {
             subscription.join(this);

@@ -64,6 +64,7 @@ public final class ClientRequests {
     private final DeleteTemporaryDecoder deleteTemporary = new DeleteTemporaryDecoder();
     private final LoadDecoder load = new LoadDecoder();
     private final List<Range> ranges = new ArrayList<>();
+    private final LongArrayList deliveryIds = new LongArrayList();
     private final Prefetch prefetch = new Prefetch();
 
     /** @param others who deal with frames that this does not know */
@@ -83,7 +84,7 @@ public final class ClientRequests {
 
     void handle(Connection connection, DirectBuffer buffer, int offset, int length) {
         dispatch(connection, buffer, offset, length);
-        connection.recordDetachments();
+        connection.attachments().recordDetachments();
     }
 
     private void dispatch(Connection connection, DirectBuffer buffer, int offset, int length) {
@@ -123,7 +124,7 @@ public final class ClientRequests {
                 createTemporary(connection, createTemporary.wrap(buffer, body, blockLength, version));
             case DeleteTemporaryDecoder.TEMPLATE_ID ->
                 deleteTemporary(connection, deleteTemporary.wrap(buffer, body, blockLength, version));
-            case LoadDecoder.TEMPLATE_ID -> loading.load(connection, load.wrap(buffer, body, blockLength, version));
+            case LoadDecoder.TEMPLATE_ID -> load(connection, load.wrap(buffer, body, blockLength, version));
             case ResumeCompleteDecoder.TEMPLATE_ID -> connection.finishResume();
             case HeartbeatDecoder.TEMPLATE_ID -> {
                 // A heartbeat says only that the client lives.
@@ -173,11 +174,7 @@ public final class ClientRequests {
         }
         ClientSession session = connection.session((int) send.session());
         StoredMessage message = new StoredMessage(buffer, start, messageLength, send.checksum());
-        if (message.isIntact()) {
-            session.send(send.sequence(), send.transacted() != 0, message);
-        } else {
-            DamagedSends.reject(session, send.sequence(), send.transacted() != 0, message);
-        }
+        session.sendPipeline().send(send.sequence(), send.transacted() != 0, message);
     }
 
     private void acknowledge(Connection connection, AcknowledgeDecoder frame) {
@@ -189,7 +186,7 @@ public final class ClientRequests {
         if (ranges.size() > 1) {
             prefetch.beforeSettling(consumers(session));
         }
-        session.acknowledge(frame.sequence(), ranges);
+        session.acknowledger().acknowledge(frame.sequence(), ranges);
     }
 
     /** The first ones that the ranges are of, null in place of those that are gone. */
@@ -207,7 +204,7 @@ public final class ClientRequests {
         for (CommitDecoder.RangesDecoder range : frame.ranges()) {
             ranges.add(new Range((int) range.consumer(), range.from(), range.to()));
         }
-        connection.session((int) frame.session()).commit(frame.sequence(), frame.sendCount(), ranges);
+        connection.session((int) frame.session()).committer().commit(frame.sequence(), frame.sendCount(), ranges);
     }
 
     private void recover(Connection connection, RecoverDecoder frame) {
@@ -220,7 +217,7 @@ public final class ClientRequests {
     }
 
     private void addCredit(Connection connection, ConsumerCreditDecoder frame) {
-        ClientConsumer consumer = connection.consumer((int) frame.consumer());
+        ClientConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null && (frame.messages() | frame.bytes()) == 0) {
             consumer.starve();
         } else if (consumer != null) {
@@ -296,30 +293,42 @@ public final class ClientRequests {
     }
 
     private void closeConsumer(Connection connection, CloseConsumerDecoder frame) {
-        ClientConsumer consumer = connection.consumer((int) frame.consumer());
+        ClientConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {
-            connection.closeConsumer(consumer, frame.deliveredTo());
+            connection.consumers().close(consumer, frame.deliveredTo());
         }
         answers.done(connection, frame.request());
     }
 
     /** Messages that the application has not seen, and that another one may see first. */
     private static void giveBack(Connection connection, GiveBackDecoder frame) {
-        ClientConsumer consumer = connection.consumer((int) frame.consumer());
+        ClientConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {
             for (GiveBackDecoder.RangesDecoder range : frame.ranges()) {
                 consumer.putBackAny(range.from(), range.to());
             }
-            connection.dropIfSpent(consumer.session(), consumer);
+            connection.consumers().dropIfSpent(consumer);
         }
     }
 
     private void expire(Connection connection, ExpiredDecoder frame) {
-        ClientConsumer consumer = connection.consumer((int) frame.consumer());
+        ClientConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {
             consumer.expire(frame.deliveryId());
-            connection.dropIfSpent(consumer.session(), consumer);
+            connection.consumers().dropIfSpent(consumer);
         }
+    }
+
+    private void load(Connection connection, LoadDecoder frame) {
+        long request = frame.request();
+        int session = (int) frame.session();
+        int consumer = (int) frame.consumer();
+        int source = (int) frame.source();
+        deliveryIds.clear();
+        for (LoadDecoder.DeliveriesDecoder delivery : frame.deliveries()) {
+            deliveryIds.addLong(delivery.deliveryId());
+        }
+        loading.load(connection, request, session, consumer, source, deliveryIds);
     }
 
     private void browse(Connection connection, BrowseDecoder frame) {

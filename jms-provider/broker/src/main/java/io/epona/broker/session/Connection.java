@@ -6,56 +6,34 @@ import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
 import io.epona.broker.delivery.Returns;
+import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.Sender;
 import io.epona.broker.destination.Temporary;
-import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.EffectWriter;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
-import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
-import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * A connection of a client, over all the sockets that carry it one after the other. Between two sockets it is detached,
  * and keeps its sessions, its consumers and the messages that these hold.
  */
 public final class Connection {
-    private static final long NOWHERE = -1;
-
     private final Service service;
+    private final Destinations destinations;
+    private final OutgoingFrames frames;
     private final Population population;
     private final Permissions permissions;
     private final Sender sender;
     private final Int2ObjectHashMap<ClientSession> sessions = new Int2ObjectHashMap<>();
-    private final Int2ObjectHashMap<ClientConsumer> consumers = new Int2ObjectHashMap<>();
-    /** How many open consumers it has at each durable queue. */
-    private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
-
-    /**
-     * How many consumers it has there that may hold messages: open ones, and closed ones that have some left to settle.
-     */
-    private final Int2IntCounterMap holdersByQueue = new Int2IntCounterMap(0);
-
-    /**
-     * Queues of which the journal says that this connection may hold messages, and where it says so: after a crash the
-     * broker keeps the messages of these queues for it.
-     */
-    private final Long2LongHashMap attachedQueues = new Long2LongHashMap(NOWHERE);
-
-    /** Queues among these of which it holds nothing any more, until the journal hears of that. */
-    private final List<MessageQueue> leftQueues = new ArrayList<>(1);
-
+    private final QueueAttachments attachments;
+    private final ConnectionConsumers consumers;
     private final Set<Temporary> temporaries = new LinkedHashSet<>();
 
     private final int number;
@@ -63,17 +41,19 @@ public final class Connection {
     private int generation;
     private Peer peer;
     private Caller caller = Caller.NONE;
-    /** Whether the broker has given the connection up without its client knowing. */
-    private boolean isGivenUp;
 
     /** @param number higher than those of all connections before */
     Connection(Service service, Population population, int number, User user, ConnectionId id, String clientId) {
         this.service = service;
+        this.destinations = service.state().destinations();
+        this.frames = service.frames();
         this.number = number;
-        this.sinceMs = service.branches().store().nowMs();
+        this.sinceMs = service.nowMs();
         this.population = population;
         this.permissions = new Permissions(service.access(), service.throttle().heap(), user, this::address);
         this.sender = new Sender(id, clientId);
+        this.attachments = new QueueAttachments(id, service.state().effects());
+        this.consumers = new ConnectionConsumers(service, this, population, attachments);
     }
 
     Population population() {
@@ -118,13 +98,12 @@ public final class Connection {
         return sessions.values();
     }
 
-    int consumerCount() {
-        return consumers.size();
+    ConnectionConsumers consumers() {
+        return consumers;
     }
 
-    /** In no particular order. */
-    Collection<ClientConsumer> consumers() {
-        return consumers.values();
+    QueueAttachments attachments() {
+        return attachments;
     }
 
     /** What its client may do. */
@@ -145,8 +124,8 @@ public final class Connection {
             return "user is gone: user=" + former.name();
         }
         boolean mayStillSend = permissions.change(now);
-        sessions.values().forEach(ClientSession::onRightsChanged);
-        if (dropConsumers(queue -> !permissions.has(Right.RECEIVE, Permissions.scopeOf(queue)))) {
+        sessions.values().forEach(session -> session.sendPipeline().onPermissionsChanged());
+        if (consumers.dropAll(queue -> !permissions.has(Right.RECEIVE, Permissions.scopeOf(queue)))) {
             return "consumers are not allowed any more: user=" + permissions.who();
         }
         if (!mayStillSend) {
@@ -206,6 +185,11 @@ public final class Connection {
         }
     }
 
+    /** Returns null if there is no such session. */
+    ClientSession findSession(int number) {
+        return sessions.get(number);
+    }
+
     ClientSession session(int number) {
         ClientSession session = sessions.get(number);
         if (session == null) {
@@ -236,12 +220,12 @@ public final class Connection {
         ClientSession session = session(number);
         endSession(session, Returns.Reason.UNSEEN);
         session.forgetProducer();
-        session.afterDurable(words -> service.frames().done(words, request));
+        session.afterDurable(socket -> frames.done(socket, request));
     }
 
     private void endSession(ClientSession session, Returns.Reason reason) {
         for (ClientConsumer consumer : session.consumers().values().toArray(new ClientConsumer[0])) {
-            giveUp(consumer, reason);
+            consumers.closeAndRequeue(consumer, reason);
         }
         session.release();
         if (sessions.remove(session.number()) != null) {
@@ -250,210 +234,17 @@ public final class Connection {
     }
 
     /**
-     * Closes a consumer and returns the messages that it holds, since the client is gone or has not opened it again.
-     *
-     * @param reason why the messages come back. A client that ends in good order has said before which ones its
-     *     application has seen
-     */
-    private void giveUp(ClientConsumer consumer, Returns.Reason reason) {
-        // A closed consumer holds only messages that the application has seen, unless they were loaded:
-        // 1. The client asks to have messages loaded. 2. Its socket is lost before the answer comes. 3. It does not
-        // know that their consumer exists, so it does not open that again, and has shown none of them.
-        boolean isSeen = consumer.isClosed() && !consumer.isLoaded() && reason == Returns.Reason.UNSEEN;
-        closeConsumer(consumer, Long.MAX_VALUE);
-        consumer.putBack(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? Returns.Reason.DELIVERED : reason);
-        dropIfSpent(consumer.session(), consumer);
-        recordDetachments();
-    }
-
-    /** The consumer with this number, null if there is none. */
-    ClientConsumer consumer(int number) {
-        return consumers.get(number);
-    }
-
-    /** Whether it has an open consumer at a durable queue. */
-    boolean isConsuming(MessageQueue queue) {
-        return consumersByQueue.get(queue.number()) > 0;
-    }
-
-    /** Whether the journal says that it may hold messages of a queue. */
-    boolean isAttached(MessageQueue queue) {
-        return attachedQueues.containsKey(queue.number());
-    }
-
-    /**
-     * Makes a consumer, and notes in the journal that this connection may hold messages of the queue from now on.
-     *
-     * <p>A client that comes back too late is noted only when it has finished its resume, and so has heard of that. If
-     * it were noted here: 1. The broker crashes before the client hears. 2. After its restart it believes what the
-     * client says that it holds, since the journal names the client. 3. The client commits messages that another one
-     * has consumed.
-     */
-    ClientConsumer addConsumer(ClientSession session, int number, ClientConsumer.Source source, boolean isResumed) {
-        ClientConsumer consumer = new ClientConsumer(session, this, number, source, service);
-        consumers.put(number, consumer);
-        population.addConsumers(1);
-        session.consumers().put(number, consumer);
-        MessageQueue queue = source.queue();
-        if (queue.isDurable()) {
-            consumersByQueue.incrementAndGet(queue.number());
-            holdersByQueue.incrementAndGet(queue.number());
-            boolean isAwaited = queue.awaitedHolders().contains(id());
-            if (!attachedQueues.containsKey(queue.number()) && (isAwaited || !isResumed)) {
-                recordAttachment(queue.number(), !isAwaited);
-            }
-        }
-        return consumer;
-    }
-
-    /**
-     * The consumer with this number, made if need be, for deliveries that another one of the connection has.
-     *
-     * @return null if there is no such session, as when it was closed meanwhile, or there are too many consumers
-     */
-    ClientConsumer loadedConsumer(int sessionNumber, int number, ClientConsumer source) {
-        ClientSession session = sessions.get(sessionNumber);
-        ClientConsumer known = consumers.get(number);
-        if (known != null && (!known.isLoaded() || known.session() != session || known.queue() != source.queue())) {
-            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + number);
-        } else if (session == null || known == null && consumers.size() >= CoreSettings.MAX_PER_CONNECTION) {
-            return null;
-        } else if (known != null) {
-            return known;
-        }
-        ClientConsumer loaded = new ClientConsumer(session, this, number, source);
-        consumers.put(number, loaded);
-        population.addConsumers(1);
-        session.consumers().put(number, loaded);
-        if (loaded.queue().isDurable()) {
-            holdersByQueue.incrementAndGet(loaded.queue().number());
-        }
-        return loaded;
-    }
-
-    private void recordAttachment(long queue, boolean isNew) {
-        if (isNew) {
-            service.state().effects().consumersAttached(id(), (int) queue);
-        }
-        attachedQueues.put(queue, isNew ? service.state().effects().lastPosition() : 0);
-    }
-
-    /** Writes to a checkpoint of which queues it may hold messages. */
-    void recordAttachments(EffectWriter checkpoint) {
-        attachedQueues.forEachLong((queue, position) -> checkpoint.consumersAttached(id(), (int) queue));
-    }
-
-    /**
-     * Writes again of which queues it may hold messages, where the log says that only before a position: this part is
-     * dropped next.
-     */
-    void recordAttachmentsAgain(long position) {
-        attachedQueues.replaceAll((queue, recordedAt) -> {
-            if (recordedAt >= position) {
-                return recordedAt;
-            }
-            service.state().effects().consumersAttached(id(), queue.intValue());
-            return service.state().effects().lastPosition();
-        });
-    }
-
-    void closeConsumer(ClientConsumer consumer, long deliveredTo) {
-        if (!consumer.isClosed()) {
-            consumer.close(deliveredTo);
-            if (consumer.queue().isDurable()) {
-                consumersByQueue.decrementAndGet(consumer.queue().number());
-            }
-        }
-        dropIfSpent(consumer.session(), consumer);
-        recordDetachments();
-    }
-
-    /**
-     * Closes all consumers of some queues, which are deleted or forbidden, and returns what they have in flight.
-     *
-     * @return whether the client believes one of them to be open
-     */
-    boolean dropConsumers(Predicate<MessageQueue> isMeant) {
-        boolean wasOpen = false;
-        for (ClientConsumer consumer : consumers.values().toArray(new ClientConsumer[0])) {
-            if (isMeant.test(consumer.queue())) {
-                wasOpen |= !consumer.isClosed();
-                closeConsumer(consumer, Long.MAX_VALUE);
-                consumer.putBack(Long.MIN_VALUE, Long.MAX_VALUE, Returns.Reason.UNSEEN);
-                dropIfSpent(consumer.session(), consumer);
-            }
-        }
-        recordDetachments();
-        return wasOpen;
-    }
-
-    /**
-     * Forgets a consumer that is closed and has settled everything. This may happen within a group of records, so the
-     * journal hears of it later, by {@link #recordDetachments}.
-     */
-    void dropIfSpent(ClientSession session, ClientConsumer consumer) {
-        if (consumer.isSpent()) {
-            consumer.leave();
-            session.consumers().remove(consumer.number());
-            MessageQueue queue = consumer.queue();
-            boolean wasThere = consumers.remove(consumer.number()) != null;
-            population.addConsumers(wasThere ? -1 : 0);
-            if (wasThere && queue.isDurable() && holdersByQueue.decrementAndGet(queue.number()) == 0) {
-                leftQueues.add(queue);
-            }
-        }
-    }
-
-    /**
-     * Notes in the journal of which queues it holds no messages any more. Clients wait for these records only if this
-     * connection was given up: they get what it held once it is durable that it was. Must not be called within a group
-     * of records.
-     */
-    void recordDetachments() {
-        assert !service.state().effects().isGroupOpen();
-        if (leftQueues.isEmpty()) {
-            return;
-        }
-        service.state().effects().patient(!isGivenUp).run(() -> leftQueues.forEach(this::recordDetachment));
-        leftQueues.clear();
-    }
-
-    private void recordDetachment(MessageQueue queue) {
-        if (holdersByQueue.get(queue.number()) > 0 || attachedQueues.remove(queue.number()) == NOWHERE) {
-            return;
-        }
-        service.state().effects().consumersDetached(id(), queue.number());
-        if (isGivenUp) {
-            queue.withhold(0, service.state().effects().lastPosition());
-        }
-    }
-
-    /**
      * The client has opened again all that it still has. The sessions and consumers that it left out are closed, and
      * queues keep nothing more for it that it held before a restart of the broker.
      */
     void finishResume() {
-        for (ClientConsumer consumer : consumers.values().toArray(new ClientConsumer[0])) {
-            if (consumer.generation() != generation) {
-                giveUp(consumer, Returns.Reason.UNSEEN);
-            } else {
-                consumer.holding().onHeard();
-                int queue = consumer.queue().number();
-                if (holdersByQueue.get(queue) > 0 && !attachedQueues.containsKey(queue)) {
-                    recordAttachment(queue, true);
-                }
-            }
-        }
+        consumers.finishResume();
         for (ClientSession session : sessions.values().toArray(new ClientSession[0])) {
             if (session.generation() != generation) {
                 endSession(session, Returns.Reason.UNSEEN);
             }
         }
-        for (MessageQueue queue : service.state().destinations().durableQueues()) {
-            if (queue.awaitedHolders().remove(id()) && !attachedQueues.containsKey(queue.number())) {
-                service.state().effects().consumersDetached(id(), queue.number());
-            }
-        }
+        attachments.releaseReservations(destinations.durableQueues());
     }
 
     /**
@@ -463,7 +254,7 @@ public final class Connection {
      */
     void end(boolean isOrderly) {
         peer = null;
-        isGivenUp = !isOrderly;
+        attachments.onConnectionClosing(isOrderly);
         for (ClientSession session : sessions.values().toArray(new ClientSession[0])) {
             endSession(session, isOrderly ? Returns.Reason.UNSEEN : Returns.Reason.LOST);
             if (isOrderly) {
@@ -475,21 +266,5 @@ public final class Connection {
     /** The temporary destinations that it has made. */
     Set<Temporary> temporaries() {
         return temporaries;
-    }
-
-    /** Returns the messages of a queue that its consumers, which are closed, have yet to settle. */
-    void putBackAllOf(MessageQueue queue) {
-        for (ClientConsumer consumer : consumers.values()) {
-            if (consumer.queue() == queue) {
-                consumer.putBack(Long.MIN_VALUE, Long.MAX_VALUE, Returns.Reason.UNSEEN);
-            }
-        }
-    }
-
-    /** The socket takes data again: consumers that could not be served line up at their queues. */
-    void onWritable() {
-        for (ClientConsumer consumer : consumers.values()) {
-            consumer.lineUp();
-        }
     }
 }

@@ -47,7 +47,7 @@ public final class ConnectionReport implements Report {
                     connection.address(),
                     connection.sinceMs(),
                     (long) connection.sessions().size(),
-                    (long) connection.consumerCount(),
+                    (long) connection.consumers().count(),
                     peer == null,
                     peer != null && peer.isWritable(),
                     connection.ownName());

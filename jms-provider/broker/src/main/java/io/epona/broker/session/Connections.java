@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.Peer;
@@ -31,6 +32,10 @@ public final class Connections implements Recorded {
     private static final int RECORD_LENGTH = 48;
 
     private final Service service;
+    private final CoreSettings settings;
+    private final Access access;
+    private final BrokerLoop loop;
+    private final OutgoingFrames frames;
     private final TemporaryRequests temporaryRequests;
     private final Map<ConnectionId, Connection> byId = new HashMap<>();
     private final Population population;
@@ -41,6 +46,10 @@ public final class Connections implements Recorded {
 
     public Connections(Service service) {
         this.service = service;
+        this.settings = service.settings();
+        this.access = service.access();
+        this.loop = service.loop();
+        this.frames = service.frames();
         population = new Population(this::slowestAt, service.throttle().heap());
         temporaryRequests = new TemporaryRequests(service.state().destinations(), service.deliveries());
     }
@@ -48,9 +57,9 @@ public final class Connections implements Recorded {
     private String slowestAt(MessageQueue queue) {
         String slowest = "none";
         long slowestMs = Long.MAX_VALUE;
-        long nowMs = service.branches().store().nowMs();
+        long nowMs = service.nowMs();
         for (Connection connection : queue.consumerCount() == 0 ? List.<Connection>of() : byId.values()) {
-            for (ClientConsumer consumer : connection.consumers()) {
+            for (ClientConsumer consumer : connection.consumers().all()) {
                 long busyMs = Math.max(consumer.sinceMs(), consumer.acknowledgedMs(nowMs));
                 if (consumer.queue() == queue && !consumer.isClosed() && busyMs < slowestMs) {
                     slowestMs = busyMs;
@@ -104,7 +113,7 @@ public final class Connections implements Recorded {
     }
 
     private void checkRoom() throws RefusedException {
-        int limit = service.settings().limits().connections();
+        int limit = settings.limits().connections();
         if (byId.size() >= limit) {
             throw new RefusedException(
                     ErrorCode.TOO_MANY_CONNECTIONS, "too many connections: count=" + byId.size() + " limit=" + limit);
@@ -132,7 +141,7 @@ public final class Connections implements Recorded {
         }
         Peer former = connection.peer();
         if (former != null) {
-            service.frames().disconnect(former, ErrorCode.TAKEN_OVER, "the same client has connected again");
+            frames.disconnect(former, ErrorCode.TAKEN_OVER, "the same client has connected again");
             former.close();
         }
     }
@@ -143,9 +152,9 @@ public final class Connections implements Recorded {
             return;
         }
         connection.detach();
-        int graceMs = service.settings().resumeGraceMs();
+        int graceMs = settings.resumeGraceMs();
         LOGGER.info("connection lost: client={} peer={} graceMs={}", connection.name(), peer.remoteAddress(), graceMs);
-        graceTimers.put(connection, service.loop().schedule(graceMs, () -> giveUp(connection)));
+        graceTimers.put(connection, loop.schedule(graceMs, () -> giveUp(connection)));
     }
 
     private void giveUp(Connection connection) {
@@ -185,8 +194,7 @@ public final class Connections implements Recorded {
         LOGGER.warn("connection closed by an administrator: client={}", connection.name());
         Peer peer = connection.peer();
         if (peer != null) {
-            service.frames()
-                    .disconnect(peer, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
+            frames.disconnect(peer, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
             peer.close();
             connection.detach();
         }
@@ -199,14 +207,14 @@ public final class Connections implements Recorded {
             tally.addClient(HeapSizes.CONNECTION
                     + HeapSizes.ofName(connection.clientId())
                     + (long) HeapSizes.SESSION * connection.sessions().size());
-            for (ClientConsumer consumer : connection.consumers()) {
+            for (ClientConsumer consumer : connection.consumers().all()) {
                 tally.addClient(HeapSizes.CONSUMER + HeapSizes.ofSelector(consumer.selector()));
             }
         }
     }
 
     public BrokerLoop.SocketUsage socketUsage() {
-        return service.loop().socketUsage();
+        return loop.socketUsage();
     }
 
     /** How many there are. */
@@ -237,15 +245,15 @@ public final class Connections implements Recorded {
     /** Whether the journal says that a connection may hold messages of a queue, and that is so. */
     public boolean isAttached(ConnectionId id, MessageQueue queue) {
         Connection connection = byId.get(id);
-        return connection != null && connection.isAttached(queue);
+        return connection != null && connection.attachments().isAttached(queue);
     }
 
     /** A queue is deleted. Clients with consumers of it connect again, and hear then whether they can have them. */
     public void dropConsumers(MessageQueue queue) {
         for (Connection connection : List.copyOf(byId.values())) {
-            if (connection.dropConsumers(each -> each == queue)) {
+            if (connection.consumers().dropAll(each -> each == queue)) {
                 connection.tell(peer -> {
-                    service.frames().disconnect(peer, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
+                    frames.disconnect(peer, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
                     peer.close();
                 });
             }
@@ -258,10 +266,10 @@ public final class Connections implements Recorded {
      */
     public void onUsersChanged() {
         for (Connection connection : List.copyOf(byId.values())) {
-            String reason = connection.onUsersChanged(service.access().users());
+            String reason = connection.onUsersChanged(access.users());
             if (reason != null) {
                 connection.tell(peer -> {
-                    service.frames().disconnect(peer, ErrorCode.NOT_AUTHORIZED, reason);
+                    frames.disconnect(peer, ErrorCode.NOT_AUTHORIZED, reason);
                     peer.close();
                 });
             }
@@ -272,13 +280,13 @@ public final class Connections implements Recorded {
     @Override
     public List<Consumer<EffectWriter>> statements() {
         List<Consumer<EffectWriter>> statements = new ArrayList<>();
-        byId.values().forEach(connection -> statements.add(connection::recordAttachments));
+        byId.values().forEach(connection -> statements.add(connection.attachments()::recordAttachments));
         return statements;
     }
 
     @Override
     public boolean recordAgain(long position, EffectWriter effects, int limit) {
-        byId.values().forEach(connection -> connection.recordAttachmentsAgain(position));
+        byId.values().forEach(connection -> connection.attachments().recordAttachmentsAgain(position));
         return true;
     }
 
@@ -291,7 +299,7 @@ public final class Connections implements Recorded {
     public void closeAll(ErrorCode code, String reason) {
         for (Connection connection : byId.values()) {
             connection.tell(peer -> {
-                service.frames().disconnect(peer, code, reason);
+                frames.disconnect(peer, code, reason);
                 peer.close();
             });
         }

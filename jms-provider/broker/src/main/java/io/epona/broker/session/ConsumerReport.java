@@ -132,7 +132,7 @@ public final class ConsumerReport implements Report {
 
     /** Those with higher numbers than one, in their order; -1 for all. */
     private static List<ClientConsumer> consumersBehind(Connection connection, long consumer) {
-        return connection.consumers().stream()
+        return connection.consumers().all().stream()
                 .filter(each -> Integer.toUnsignedLong(each.number()) > consumer)
                 .sorted(Comparator.comparingLong(each -> Integer.toUnsignedLong(each.number())))
                 .toList();

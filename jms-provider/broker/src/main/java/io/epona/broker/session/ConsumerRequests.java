@@ -95,7 +95,7 @@ public final class ConsumerRequests {
      */
     void open(Connection connection, OpenRequest request, LongArrayList held) throws RefusedException {
         ClientSession session = connection.session(request.session());
-        ClientConsumer known = connection.consumer(request.consumer());
+        ClientConsumer known = connection.consumers().find(request.consumer());
         if (known != null && (!request.isResumed() || known.session() != session)) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + request.consumer());
@@ -137,7 +137,7 @@ public final class ConsumerRequests {
      * @param held as in {@link #open}
      */
     void holdMore(Connection connection, int number, LongArrayList held) {
-        ClientConsumer consumer = connection.consumer(number);
+        ClientConsumer consumer = connection.consumers().find(number);
         if (consumer == null) {
             // It was refused, or its queue is deleted, which the client has been told.
             return;
@@ -204,7 +204,7 @@ public final class ConsumerRequests {
      * @param endsCredit whether it gets nothing more then
      */
     void look(Connection connection, long request, int number, boolean endsCredit) {
-        ClientConsumer consumer = connection.consumer(number);
+        ClientConsumer consumer = connection.consumers().find(number);
         int generation = connection.generation();
         Runnable answer = () -> {
             // On another socket the client asks again.
@@ -235,13 +235,13 @@ public final class ConsumerRequests {
                 .setExclusive(state.destinations()
                         .properties(name.destination(), name.isTopic())
                         .isExclusive());
-        return connection.addConsumer(session, request.consumer(), source, request.isResumed());
+        return connection.consumers().add(session, request.consumer(), source, request.isResumed());
     }
 
     /** Charges a consumer to the heap budget before anything is made for it. One of a topic may get a subscription of its own. */
     private static void admitConsumer(Connection connection, boolean isOfTopic, String selector)
             throws RefusedException {
-        if (connection.consumerCount() >= CoreSettings.MAX_PER_CONNECTION) {
+        if (connection.consumers().count() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
         }
@@ -344,7 +344,7 @@ public final class ConsumerRequests {
             throws RefusedException {
         // A resuming client opens again what it had closed but not settled, too, so there may be two of its own for a
         // moment.
-        boolean isOwn = request.isResumed() && connection.isConsuming(known.queue());
+        boolean isOwn = request.isResumed() && connection.consumers().isConsuming(known.queue());
         if (!isOwn && known.queue().consumerCount() > 0) {
             throw new RefusedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,

@@ -5,15 +5,15 @@ import io.epona.broker.transaction.Range;
 import java.util.List;
 
 /** The end of a transaction that waits until what was sent in it can be taken in. */
-record HeldCommit(HeldWork.Doer doer, long sequence, long sendCount, List<Range> ranges) implements HeldWork.Step {
+record HeldCommit(LocalTransactionCommitter committer, long sequence, long sendCount, List<Range> ranges) implements HeldWork.Step {
     @Override
     public Intake attempt() {
-        return doer.end(sequence, sendCount, ranges);
+        return committer.tryCommit(sequence, sendCount, ranges);
     }
 
     @Override
     public void refuse(Intake obstacle, long waitedMs) {
-        doer.refuseLate(sequence, 0, obstacle, waitedMs);
+        committer.onTimeout(sequence, obstacle, waitedMs);
     }
 
     @Override

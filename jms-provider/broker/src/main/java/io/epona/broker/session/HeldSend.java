@@ -7,18 +7,17 @@ import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 
 /** A message that waits to be taken in; meanwhile it is in memory. */
-record HeldSend(HeldWork.Doer doer, MessageMemory memory, long sequence, boolean isTransacted, long slot)
+record HeldSend(SendPipeline pipeline, MessageMemory memory, long sequence, boolean isTransacted, long slot)
         implements HeldWork.Step {
     static HeldSend of(
-            HeldWork.Doer doer, MessageMemory memory, long sequence, boolean isTransacted, StoredMessage message) {
+            SendPipeline pipeline, MessageMemory memory, long sequence, boolean isTransacted, StoredMessage message) {
         long slot = memory.store(message);
-        return new HeldSend(doer, memory, sequence, isTransacted, slot);
+        return new HeldSend(pipeline, memory, sequence, isTransacted, slot);
     }
 
     @Override
     public Intake attempt() {
-
-        Intake obstacle = doer.handle(sequence, isTransacted, memory.message(slot, new NioBuffer()));
+        Intake obstacle = pipeline.trySend(sequence, isTransacted, memory.message(slot, new NioBuffer()));
         if (obstacle == null) {
             drop();
         }
@@ -27,7 +26,7 @@ record HeldSend(HeldWork.Doer doer, MessageMemory memory, long sequence, boolean
 
     @Override
     public void refuse(Intake obstacle, long waitedMs) {
-        doer.refuseLate(sequence, memory.length(slot), obstacle, waitedMs);
+        pipeline.onTimeout(sequence, memory.length(slot), obstacle, waitedMs);
         drop();
     }
 

@@ -2,11 +2,8 @@ package io.epona.broker.session;
 
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.destination.Intake;
-import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.StateAudit;
-import io.epona.broker.transaction.Range;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
@@ -44,22 +41,6 @@ final class HeldWork {
 
         /** Adds the references that it holds, if any. */
         default void audit(StateAudit audit) {}
-    }
-
-    /** Who does it. */
-    interface Doer {
-        /** Does what a message asks for, unless it has to wait; then returns for what. */
-        Intake handle(long sequence, boolean isTransacted, StoredMessage message);
-
-        /** Ends the transaction, unless it has to wait; then returns for what. */
-        Intake end(long sequence, long sendCount, Collection<Range> ranges);
-
-        /**
-         * It has waited for too long.
-         *
-         * @param length of the message; 0 for the end of a transaction, which is rolled back
-         */
-        void refuseLate(long sequence, int length, Intake obstacle, long waitedMs);
     }
 
     private record Held(Step step, long sinceNs) {}

@@ -2,7 +2,6 @@ package io.epona.broker.session;
 
 import io.epona.broker.delivery.Returns;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.wire.LoadDecoder;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
@@ -11,22 +10,16 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
  */
 final class Loading {
     private final Answers answers;
-    private final LongArrayList deliveryIds = new LongArrayList();
 
     Loading(Answers answers) {
         this.answers = answers;
     }
 
-    void load(Connection connection, LoadDecoder frame) {
-        long request = frame.request();
-        int session = (int) frame.session();
-        int number = (int) frame.consumer();
-        ClientConsumer source = connection.consumer((int) frame.source());
-        deliveryIds.clear();
-        for (LoadDecoder.DeliveriesDecoder delivery : frame.deliveries()) {
-            deliveryIds.addLong(delivery.deliveryId());
-        }
-        ClientConsumer loaded = source == null ? null : connection.loadedConsumer(session, number, source);
+    /** Moves the deliveries from the source consumer to the consumer with the given number in the given session. */
+    void load(
+            Connection connection, long request, int session, int number, int sourceNumber, LongArrayList deliveryIds) {
+        ClientConsumer source = connection.consumers().find(sourceNumber);
+        ClientConsumer loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);
         if (loaded == null) {
             String what = "nothing to load into: session=" + session + " consumer=" + number;
             answers.refuse(connection, request, ErrorCode.CLOSED, what);
@@ -38,7 +31,7 @@ final class Loading {
         for (int i = 0; i < deliveryIds.size(); i++) {
             loaded.load(source, deliveryIds.getLong(i), i + 1L);
         }
-        connection.dropIfSpent(loaded.session(), loaded);
+        connection.consumers().dropIfSpent(loaded);
         answers.done(connection, request);
     }
 }

@@ -1,10 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
+import io.epona.broker.delivery.Deliveries;
+import io.epona.broker.destination.Destinations;
 import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectWriter;
 import io.epona.broker.users.Audit;
 import io.epona.broker.users.User;
 import io.epona.buffer.BufferBoundsException;
@@ -48,6 +52,13 @@ public final class PeerHandler {
 
     private final Gate gate;
     private final Service service;
+    private final CoreSettings settings;
+    private final Access access;
+    private final BrokerLoop loop;
+    private final OutgoingFrames frames;
+    private final EffectWriter effects;
+    private final Destinations destinations;
+    private final Deliveries deliveries;
     private final Peer peer;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
@@ -64,10 +75,16 @@ public final class PeerHandler {
     PeerHandler(Gate gate, Peer peer) {
         this.gate = gate;
         this.service = gate.service();
+        this.settings = service.settings();
+        this.access = service.access();
+        this.loop = service.loop();
+        this.frames = service.frames();
+        this.effects = service.state().effects();
+        this.destinations = service.state().destinations();
+        this.deliveries = service.deliveries();
         this.peer = peer;
-        this.introduction = new Introduction(service.access(), service.frames(), peer);
-        this.timer = service.loop()
-                .schedule(
+        this.introduction = new Introduction(access, frames, peer);
+        this.timer = loop.schedule(
                         Protocol.HANDSHAKE_TIMEOUT_MS,
                         () -> fail(
                                 ErrorCode.HANDSHAKE_TIMEOUT,
@@ -118,7 +135,7 @@ public final class PeerHandler {
      * After half a group of records, the next record would seem to complete it: the broker must start again instead.
      */
     private void checkGroups(RuntimeException cause) {
-        if (service.state().effects().isGroupOpen()) {
+        if (effects.isGroupOpen()) {
             throw new IllegalStateException("group of effects has no end", cause);
         }
     }
@@ -136,12 +153,12 @@ public final class PeerHandler {
     private void disconnect(DisconnectDecoder frame) {
         if (frame.code() == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
             // The client resumes and gets the message again, so the connection is only detached.
-            service.deliveries().traffic().onDamagedInTransit();
+            deliveries.traffic().onDamagedInTransit();
             throw new ViolationException(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
         }
         become(State.CLOSED);
         timer.cancel();
-        service.frames().disconnect(peer, null, "");
+        frames.disconnect(peer, null, "");
         gate.connections().end(connection, true);
         peer.close();
     }
@@ -165,8 +182,7 @@ public final class PeerHandler {
             noteRefusal(rejected.reason());
             become(State.REJECTED);
             timer.cancel();
-            timer = service.loop()
-                    .schedule(rejected.delayMs(), () -> fail(ErrorCode.AUTHENTICATION_FAILED, rejected.reason()));
+            timer = loop.schedule(rejected.delayMs(), () -> fail(ErrorCode.AUTHENTICATION_FAILED, rejected.reason()));
         }
     }
 
@@ -176,14 +192,14 @@ public final class PeerHandler {
         ConnectionId id = new ConnectionId(hello.connectionIdHigh(), hello.connectionIdLow());
         boolean isResuming = hello.resumed() != 0;
         int version = Math.min(Protocol.VERSION, hello.protocolVersion());
-        int wantedMs = (int) Math.min(service.settings().maxHeartbeatMs(), hello.heartbeatMs());
+        int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
         String clientId = hello.clientId();
         String name = hello.product();
         try {
             Connections.Admission admission = gate.connections().admit(peer, user, id, clientId, name, isResuming);
             become(State.OPEN);
             gate.onIntroduced(this);
-            if (service.access().users().isConfigured()) {
+            if (access.users().isConfigured()) {
                 admission
                         .connection()
                         .permissions()
@@ -192,21 +208,18 @@ public final class PeerHandler {
             timer.cancel();
             connection = admission.connection();
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
-            timer = service.loop().schedule(heartbeatMs, this::heartbeat);
+            timer = loop.schedule(heartbeatMs, this::heartbeat);
             peer.admit();
-            service.frames()
-                    .welcome(
+            frames.welcome(
                             peer,
                             new OutgoingFrames.WelcomeFields(
                                     version,
                                     admission.isResumed(),
                                     gate.runId(),
                                     heartbeatMs,
-                                    service.settings().resumeGraceMs(),
-                                    service.access().hasRights()
-                                            || service.state()
-                                                    .destinations()
-                                                    .targets()
+                                    settings.resumeGraceMs(),
+                                    access.hasRights()
+                                            || destinations.targets()
                                                     .mayRefuse()));
         } catch (RefusedException e) {
             throw new ViolationException(e.code(), e.getMessage());
@@ -225,12 +238,12 @@ public final class PeerHandler {
             fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
         } else {
             if (!hasSent) {
-                service.frames().heartbeat(peer);
+                frames.heartbeat(peer);
             }
             hasSent = false;
-            timer = service.loop().schedule(heartbeatMs, this::heartbeat);
+            timer = loop.schedule(heartbeatMs, this::heartbeat);
             if (FlightRecording.isOn()) {
-                SlowConsumerEvent.tell(connection, service.branches().store().nowMs());
+                SlowConsumerEvent.tell(connection, service.nowMs());
             }
         }
     }
@@ -255,7 +268,7 @@ public final class PeerHandler {
                     peer.remoteAddress(),
                     code.label(),
                     reason);
-            service.frames().disconnect(peer, code, reason);
+            frames.disconnect(peer, code, reason);
             peer.close();
             onClosed();
         }
@@ -264,7 +277,7 @@ public final class PeerHandler {
     /** The client takes data again. */
     public void onWritable() {
         if (state == State.OPEN && connection.peer() == peer) {
-            connection.onWritable();
+            connection.consumers().onWritable();
         }
     }
 

@@ -10,7 +10,9 @@ import java.util.function.Consumer;
 
 /** How much the client of a session may send: it gets credit back for what the broker has dealt with. Event loop only. */
 final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
-    private final Service service;
+    private final OutgoingFrames frames;
+    private final Throttle throttle;
+    private final Pace pace;
     private final int session;
     private final Consumer<Consumer<Peer>> client;
     private final long fullWindow;
@@ -25,7 +27,9 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
 
     /** @param client writes to its socket, if there is one */
     ProducerCredit(Service service, int session, Consumer<Consumer<Peer>> client) {
-        this.service = service;
+        this.frames = service.frames();
+        this.throttle = service.throttle();
+        this.pace = service.pace();
         this.session = session;
         this.client = client;
         this.fullWindow = service.settings().limits().producerWindow();
@@ -52,7 +56,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     /** A message is dealt with. */
     void giveBack(long bytes) {
         toReturn += bytes;
-        if (isDue() && !service.throttle().mustWait(this)) {
+        if (isDue() && !throttle.mustWait(this)) {
             grantCredit();
         }
     }
@@ -72,7 +76,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
             return;
         }
         toReturn += bytes;
-        if (isDue() && !service.throttle().mustWait(this) && !mustFollow(target, bytes)) {
+        if (isDue() && !throttle.mustWait(this) && !mustFollow(target, bytes)) {
             grantCredit();
         }
     }
@@ -89,7 +93,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
 
     /** Whether the subscribers of the topic that it has sent to do not keep up. */
     private boolean mustFollow(Target target, int length) {
-        return target != null && !target.isQueue() && service.pace().mustWait(this, target, length);
+        return target != null && !target.isQueue() && pace.mustWait(this, target, length);
     }
 
     @Override
@@ -112,13 +116,13 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         if (bytes > 0) {
             toReturn -= bytes;
             credit += bytes;
-            client.accept(peer -> service.frames().producerCredit(peer, session, bytes));
+            client.accept(peer -> frames.producerCredit(peer, session, bytes));
         }
     }
 
     /** Nobody waits for more. */
     void release() {
-        service.throttle().forget(this);
-        service.pace().forget(this);
+        throttle.forget(this);
+        pace.forget(this);
     }
 }

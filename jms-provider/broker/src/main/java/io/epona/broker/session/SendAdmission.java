@@ -4,68 +4,42 @@ import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapBudget.Use;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;
+import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Target;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 
-/** Routes the messages of one session, and rejects those for which the disk or the heap has no room. Event loop only. */
+/** Rejects the sends of one session for which the disk or the heap budget has no room. Event loop only. */
 final class SendAdmission {
-    private final Service service;
-    private final Connection connection;
     private final ClientSession session;
+    private final Throttle throttle;
     private final HeapBudget heap;
-    private Target lastTarget;
 
-    SendAdmission(Service service, Connection connection, ClientSession session) {
-        this.service = service;
-        this.connection = connection;
+    SendAdmission(Throttle throttle, ClientSession session) {
         this.session = session;
-        this.heap = service.throttle().heap();
+        this.throttle = throttle;
+        this.heap = throttle.heap();
     }
 
-    /** Where the last message went, null before the first. */
-    Target lastTarget() {
-        return lastTarget;
-    }
-
-    /** A transaction in progress that has sent where it may not send any more takes no effect. */
-    void onRightsChanged() {
-        lastTarget = null;
-        session.transaction().targets().forEach(target -> {
-            try {
-                connection.permissions().checkSend(target.nameText(), target.isQueue());
-            } catch (RefusedException e) {
-                session.transaction().addRefused(e.code(), e.getMessage());
-            }
-        });
-    }
-
-    /** For a message whose sender learns the outcome. */
-    Target admitConfirmed(StoredMessage message) throws RefusedException {
-        charge(route(message).queues().size());
-        return lastTarget;
+    /** Admits a message whose sender waits for the outcome. */
+    void admitConfirmed(StoredMessage message, Target target) throws RefusedException {
+        throttle.checkRoomFor(message, target.queues().size());
+        charge(target.queues().size());
     }
 
     /** Until the commit the message is one entry, however many subscriptions it is for. */
-    Target admitTransacted(StoredMessage message) throws RefusedException {
-        route(message);
+    void admitTransacted(StoredMessage message, Target target) throws RefusedException {
+        throttle.checkRoomFor(message, target.queues().size());
         charge(1);
-        return lastTarget;
     }
 
-    /** A rejection would drop it unnoticed, so it may use the reserve until its sender asks for confirmations. */
-    Target admitUnconfirmed(StoredMessage message) throws RefusedException {
-        int entryCount = route(message).queues().size();
+    /** A rejection would drop the message silently, so it may use the reserve until its sender awaits confirmations. */
+    void admitUnconfirmed(StoredMessage message, Target target) throws RefusedException {
+        int entryCount = target.queues().size();
+        throttle.checkRoomFor(message, entryCount);
         if (entryCount > 0) {
             heap.charge(Use.DRAINING, (long) HeapSizes.ENTRY * entryCount);
         }
-        return lastTarget;
-    }
-
-    private Target route(StoredMessage message) throws RefusedException {
-        lastTarget = service.state().publisher().route(message, lastTarget, connection.permissions());
-        service.throttle().checkRoomFor(message, lastTarget.queues().size());
-        return lastTarget;
     }
 
     /** A consumer that replies or forwards may use the reserve: it could not drain its queue otherwise. */
@@ -87,14 +61,8 @@ final class SendAdmission {
         return heap.tryCharge(Use.DRAINING, HeapSizes.ENTRY);
     }
 
-    /** If the next message may be rejected, has the client wait for its outcome even if it is not persistent. */
-    void askForConfirmations() {
-        boolean isNearLimit = lastTarget != null
-                && lastTarget.intake() != null
-                && lastTarget.intake().wantsCare();
-        if (isNearLimit || heap.isNear()) {
-            connection.tell(peer ->
-                    service.frames().sendRejected(peer, session.number(), 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
-        }
+    /** Whether the next send might be rejected, because the heap or the destination (may be null) is nearly full. */
+    boolean isNearLimit(Target target) {
+        return target != null && target.intake() != null && target.intake().wantsCare() || heap.isNear();
     }
 }

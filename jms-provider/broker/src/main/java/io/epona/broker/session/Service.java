@@ -27,4 +27,9 @@ public record Service(
         Throttle throttle,
         Pace pace,
         TransactionSpace space,
-        Branches branches) {}
+        Branches branches) {
+    /** Returns the broker's wall-clock time, in milliseconds since the epoch. */
+    long nowMs() {
+        return branches.store().nowMs();
+    }
+}

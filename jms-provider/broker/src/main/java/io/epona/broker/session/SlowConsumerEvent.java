@@ -34,7 +34,7 @@ final class SlowConsumerEvent extends Event {
 
     /** Tells of those of a connection that are slow. */
     static void tell(Connection connection, long nowMs) {
-        for (ClientConsumer consumer : connection.consumers()) {
+        for (ClientConsumer consumer : connection.consumers().all()) {
             SlowConsumerEvent event = new SlowConsumerEvent();
             if (event.shouldCommit() && consumer.isSlow(nowMs)) {
                 event.destination = consumer.queue().fullName().uri();

@@ -46,7 +46,7 @@ public final class TemporaryRequests {
                     "temporary destination has consumers: " + TemporaryDestinations.describe(name, isQueue));
         }
         if (temporary.isQueue() && !temporary.queue().isIdle()) {
-            connection.putBackAllOf(temporary.queue());
+            connection.consumers().putBackAllOf(temporary.queue());
         }
         connection.temporaries().remove(temporary);
         end(temporary);

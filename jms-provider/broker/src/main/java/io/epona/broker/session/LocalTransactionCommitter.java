@@ -1,0 +1,105 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.Throttle;
+import io.epona.broker.destination.Intake;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.transaction.Range;
+import io.epona.broker.transaction.Transaction;
+import io.epona.protocol.ErrorCode;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Commits the local (non-XA) transactions of one session: its sends and acknowledgements are appended as one atomic
+ * group. A commit is ordered with the session's sends, and blocks like them on a full destination. Event loop only.
+ */
+final class LocalTransactionCommitter {
+    private final ClientSession session;
+    private final Transaction transaction;
+    private final HeldWork held;
+    private final SessionAcknowledger acknowledger;
+    private final SessionConfirmer confirmer;
+    private final EffectWriter effects;
+    private final Throttle throttle;
+
+    LocalTransactionCommitter(Service service, ClientSession session) {
+        this.session = session;
+        this.transaction = session.transaction();
+        this.held = session.held();
+        this.acknowledger = session.acknowledger();
+        this.confirmer = session.confirmer();
+        this.effects = service.state().effects();
+        this.throttle = service.throttle();
+    }
+
+    /**
+     * Commits now, or queues the commit behind a blocked send.
+     *
+     * @param sendCount the number of messages that the client sent in the transaction
+     * @param ranges the deliveries that the transaction consumed
+     */
+    void commit(long sequence, long sendCount, Collection<Range> ranges) {
+        Intake obstacle = held.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
+        if (obstacle != null || !held.isEmpty()) {
+            held.add(new HeldCommit(this, sequence, sendCount, List.copyOf(ranges)), obstacle);
+        }
+    }
+
+    /** @return the intake that the commit must wait for, or null if the commit was applied or rejected */
+    Intake tryCommit(long sequence, long sendCount, Collection<Range> ranges) {
+        transaction.chargeFanOut(!ranges.isEmpty());
+        if (confirmer.isDuplicate(sequence)) {
+            confirmer.repeat(sequence, 0);
+        } else if (transaction.failure() != null) {
+            confirmer.reject(sequence, transaction.failure(), transaction.failureText());
+        } else if (transaction.sendCount() != sendCount) {
+            String counts = "expected=" + sendCount + " received=" + transaction.sendCount();
+            confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "sends are missing: " + counts);
+        } else if (transaction.goneTarget() != null) {
+            String gone = transaction.goneTarget().describe();
+            confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send is gone: " + gone);
+        } else if (!throttle.hasRoomFor(transaction.memoryLength())) {
+            confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
+        } else {
+            Intake obstacle = transaction.isRestricted()
+                    ? Intake.closedOf(transaction.targets(), queue -> isConsuming(queue, ranges))
+                    : null;
+            if (obstacle != null && !obstacle.isRefusing()) {
+                return obstacle;
+            } else if (obstacle != null) {
+                confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(obstacle));
+            } else {
+                apply(sequence, ranges);
+            }
+        }
+        transaction.clear();
+        return null;
+    }
+
+    private boolean isConsuming(MessageQueue queue, Collection<Range> ranges) {
+        return ranges.stream()
+                .map(range -> session.consumers().get(range.consumer()))
+                .anyMatch(consumer -> consumer != null && consumer.queue() == queue);
+    }
+
+    private void apply(long sequence, Iterable<Range> ranges) {
+        confirmer.recordDeferredRejections();
+        long before = effects.lastPosition();
+        transaction.publish(session.sender());
+        for (Range range : ranges) {
+            acknowledger.remove(range, false);
+        }
+        if (effects.lastPosition() != before) {
+            effects.transactionCommitted(session.producerId(), sequence);
+        }
+        confirmer.advance(sequence, before);
+        confirmer.confirm(effects.confirmablePosition(), sequence, 0);
+    }
+
+    /** Rolls back a transaction whose commit has waited too long for a full or paused destination. */
+    void onTimeout(long sequence, Intake obstacle, long waitedMs) {
+        transaction.clear();
+        confirmer.rejectTimedOut(sequence, 0, obstacle, waitedMs);
+    }
+}

@@ -1,0 +1,221 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.RefusedException;
+import io.epona.broker.agent.Throttle;
+import io.epona.broker.agent.ViolationException;
+import io.epona.broker.delivery.Publisher;
+import io.epona.broker.delivery.Traffic;
+import io.epona.broker.destination.Intake;
+import io.epona.broker.destination.Target;
+import io.epona.broker.store.EffectTerms;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.EffectWriter.Origin;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.MessageMemory;
+import io.epona.broker.transaction.Transaction;
+import io.epona.protocol.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
+ *
+ * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
+ * commits of the session wait in {@link HeldWork}.
+ */
+final class SendPipeline {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SendPipeline.class);
+
+    private final Connection connection;
+    private final ClientSession session;
+    private final Transaction transaction;
+    private final ProducerCredit credit;
+    private final HeldWork held;
+    private final SendAdmission admission;
+    private final SessionConfirmer confirmer;
+    private final Publisher publisher;
+    private final EffectWriter effects;
+    private final MessageMemory memory;
+    private final Throttle throttle;
+    private final Traffic traffic;
+
+    /** The destination of the previous send, already authorized; null if there is none. */
+    private Target lastTarget;
+
+    SendPipeline(Service service, Connection connection, ClientSession session, ProducerCredit credit) {
+        this.connection = connection;
+        this.session = session;
+        this.transaction = session.transaction();
+        this.credit = credit;
+        this.held = session.held();
+        this.admission = new SendAdmission(service.throttle(), session);
+        this.confirmer = session.confirmer();
+        this.publisher = service.state().publisher();
+        this.effects = service.state().effects();
+        this.memory = service.space().stores().memory();
+        this.throttle = service.throttle();
+        this.traffic = service.deliveries().traffic();
+    }
+
+    /**
+     * Processes a message now, or queues it behind a blocked one.
+     *
+     * @param sequence the producer's sequence; 0 if the client expects no confirmation
+     */
+    void send(long sequence, boolean isTransacted, StoredMessage message) {
+        if (!message.isIntact()) {
+            rejectCorrupt(sequence, isTransacted, message);
+            return;
+        }
+        credit.use(message.length());
+        if (!held.isEmpty() && !admission.mayHold()) {
+            held.giveUpAll();
+        }
+        Intake obstacle = held.isEmpty() ? trySend(sequence, isTransacted, message) : null;
+        if (obstacle != null || !held.isEmpty()) {
+            publisher.requireWhole(message);
+            held.add(HeldSend.of(this, memory, sequence, isTransacted, message), obstacle);
+        }
+    }
+
+    /** @return the intake that the send must wait for, or null if the send was accepted or rejected */
+    Intake trySend(long sequence, boolean isTransacted, StoredMessage message) {
+        if (isTransacted) {
+            sendTransacted(message);
+        } else if (sequence == 0) {
+            sendUnconfirmed(message);
+        } else {
+            return sendConfirmed(sequence, message);
+        }
+        return null;
+    }
+
+    private Intake sendConfirmed(long sequence, StoredMessage message) {
+        // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
+        if (confirmer.isDuplicate(sequence)) {
+            confirmer.repeat(sequence, message.length());
+            return null;
+        }
+        if (throttle.isDiskFull()) {
+            confirmer.refuseForNow(sequence, ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            credit.giveBack(message.length());
+            return null;
+        }
+        try {
+            // 1. Authorize.
+            Target target = authorize(message);
+
+            // 2. Admit: check the disk and the heap, then the destination's own limits.
+            admission.admitConfirmed(message, target);
+            Intake intake = target.intake();
+            if (intake != null && !intake.isOpen()) {
+                if (intake.isRefusing() || memory.isExhausted()) {
+                    throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(intake));
+                }
+                return intake;
+            }
+
+            // 3. Append.
+            confirmer.recordDeferredRejections();
+            try (EffectTerms terms = effects.need(publisher.levelOf(message))) {
+                long before = effects.lastPosition();
+                boolean isStored = publisher.publish(
+                        target, message, connection.sender(), new Origin(session.producerId(), sequence), true);
+                confirmer.advance(sequence, before);
+
+                // 4. Confirm, once the append is as durable as the message requires.
+                confirmer.confirm(terms.confirmablePosition(), sequence, message.length());
+                if (!isStored) {
+                    requireConfirmationsNearLimit();
+                }
+            }
+        } catch (RefusedException e) {
+            confirmer.reject(sequence, e.code(), e.getMessage());
+            credit.giveBack(message.length());
+        }
+        return null;
+    }
+
+    /** The client does not wait for this send, so a rejection can only be logged. */
+    private void sendUnconfirmed(StoredMessage message) {
+        try {
+            if (throttle.isDiskFull() && memory.isFull()) {
+                throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            Target target = authorize(message);
+            admission.admitUnconfirmed(message, target);
+            publisher.publish(target, message, connection.sender(), null, true);
+        } catch (RefusedException e) {
+            publisher.logRefusal(connection.name(), e);
+        }
+        requireConfirmationsNearLimit();
+        credit.giveBack(message.length(), lastTarget);
+    }
+
+    /** The commit publishes and confirms the message. A rejection marks the transaction rollback-only. */
+    private void sendTransacted(StoredMessage message) {
+        try {
+            if (throttle.isDiskFull()) {
+                throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            Target target = authorize(message);
+            admission.admitTransacted(message, target);
+            transaction.add(target, message);
+        } catch (RefusedException e) {
+            transaction.addRefused(e.code(), e.getMessage());
+        }
+        credit.giveBack(message.length());
+    }
+
+    /** Resolves the message's destination and checks that the client has permission to send to it. */
+    private Target authorize(StoredMessage message) throws RefusedException {
+        lastTarget = publisher.route(message, lastTarget, connection.permissions());
+        return lastTarget;
+    }
+
+    /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */
+    void onPermissionsChanged() {
+        lastTarget = null;
+        transaction.targets().forEach(target -> {
+            try {
+                connection.permissions().checkSend(target.nameText(), target.isQueue());
+            } catch (RefusedException e) {
+                transaction.addRefused(e.code(), e.getMessage());
+            }
+        });
+    }
+
+    /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */
+    void requireConfirmationsNearLimit() {
+        if (admission.isNearLimit(lastTarget)) {
+            confirmer.requireConfirmations();
+        }
+    }
+
+    /** Rejects a send that has waited too long for a full or paused destination. */
+    void onTimeout(long sequence, int length, Intake obstacle, long waitedMs) {
+        confirmer.rejectTimedOut(sequence, length, obstacle, waitedMs);
+    }
+
+    /**
+     * Handles a checksum failure by closing the socket, so that the client resumes and resends in order from this
+     * message. The client keeps no copy of an unconfirmed send: such a message is dropped and the socket stays open, so
+     * that the following ones are not lost with it.
+     */
+    private void rejectCorrupt(long sequence, boolean isTransacted, StoredMessage message) {
+        traffic.onDamagedInTransit();
+        if (sequence != 0 || isTransacted) {
+            // The client counts attempts by this text, so it must not vary with the damage.
+            throw new ViolationException(
+                    ErrorCode.DAMAGED_IN_TRANSIT,
+                    "sent message failed its checksum: session=" + session.number() + " sequence=" + sequence
+                            + " checksum=" + Integer.toHexString(message.checksum()));
+        }
+        credit.use(message.length());
+        credit.giveBack(message.length());
+        LOGGER.warn(
+                "non-persistent message failed its checksum and was dropped: client={} length={}",
+                session.sender().name(),
+                message.length());
+    }
+}

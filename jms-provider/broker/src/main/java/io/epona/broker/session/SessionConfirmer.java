@@ -1,0 +1,159 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.Confirmations;
+import io.epona.broker.agent.Peer;
+import io.epona.broker.destination.Intake;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.Producers;
+import io.epona.protocol.ErrorCode;
+import java.util.function.Consumer;
+
+/**
+ * Reports the outcome of one session's sends, commits and acknowledgements to its client, and records it against the
+ * producer's sequence so that a resend gets the same outcome. Confirmations are cumulative: one frame covers all that
+ * became durable together. Event loop only.
+ */
+final class SessionConfirmer implements Confirmations.Listener {
+    private final Connection connection;
+    private final int number;
+    private final long producerId;
+    private final ProducerCredit credit;
+    private final EffectWriter effects;
+    private final Producers producers;
+    private final Confirmations confirmations;
+    private final OutgoingFrames frames;
+
+    private long confirmedSequence;
+    private int unconfirmedCount;
+    private long acknowledgedSequence;
+    private boolean isConfirmDue;
+    private boolean isAcknowledgeDue;
+
+    SessionConfirmer(Service service, Connection connection, int number, long producerId, ProducerCredit credit) {
+        this.connection = connection;
+        this.number = number;
+        this.producerId = producerId;
+        this.credit = credit;
+        this.effects = service.state().effects();
+        this.producers = service.state().producers();
+        this.confirmations = service.confirmations();
+        this.frames = service.frames();
+    }
+
+    /** Whether the sequence already has an outcome, which means that the client has resent it. */
+    boolean isDuplicate(long sequence) {
+        return sequence <= producers.lastSequence(producerId);
+    }
+
+    /** Journals the rejections that were deferred. Must precede the producer's next effect. */
+    void recordDeferredRejections() {
+        producers.recordRefusals(producerId, effects);
+    }
+
+    /** Confirms the acknowledgements up to a sequence once the journal is durable up to the position. */
+    void confirmAcknowledgement(long position, long sequence) {
+        confirmations.addAcknowledge(position, this, sequence);
+    }
+
+    /** @param position behind which it is told, 0 for at once */
+    void confirm(long position, long sequence, int creditBytes) {
+        unconfirmedCount++;
+        confirmations.addSend(position, this, sequence, creditBytes, connection.lastReadNs());
+    }
+
+    @Override
+    public boolean isNextToConfirm() {
+        return unconfirmedCount == 1;
+    }
+
+    /**
+     * Refuses a sequence without a word in the journal, which has no room for many of them; the word follows before the
+     * producer's next effect.
+     */
+    void refuseForNow(long sequence, ErrorCode code, String text) {
+        producers.refuse(producerId, sequence, code);
+        connection.tell(peer -> frames.sendRejected(peer, number, sequence, code, text));
+    }
+
+    /** Notes that a sequence was dealt with, by effects behind a position if there were any. */
+    void advance(long sequence, long before) {
+        if (effects.lastPosition() == before) {
+            producers.advance(producerId, sequence);
+        } else {
+            producers.advance(producerId, sequence, effects.lastPosition());
+        }
+    }
+
+    void repeat(long sequence, int creditBytes) {
+        ErrorCode rejection = producers.rejection(producerId, sequence);
+        if (rejection == null) {
+            confirm(effects.confirmablePosition(), sequence, creditBytes);
+        } else {
+            afterDurable(
+                    peer -> frames.sendRejected(peer, number, sequence, rejection, "refused before, and repeated"));
+            credit.giveBack(creditBytes);
+        }
+    }
+
+    /** Refuses a sequence for good; the refusal is told when it is durable. */
+    void reject(long sequence, ErrorCode code, String text) {
+        recordDeferredRejections();
+        effects.sequenceRejected(producerId, sequence, code);
+        producers.reject(producerId, sequence, code, effects.lastPosition());
+        afterDurable(peer -> frames.sendRejected(peer, number, sequence, code, text));
+    }
+
+    void afterDurable(Consumer<Peer> answer) {
+        confirmations.addTask(effects.lastPosition(), () -> connection.tell(answer));
+    }
+
+    @Override
+    public boolean hasNothingToTell() {
+        return !isConfirmDue && !isAcknowledgeDue;
+    }
+
+    @Override
+    public void noteConfirmed(long sequence, int creditBytes) {
+        unconfirmedCount--;
+        confirmedSequence = sequence;
+        isConfirmDue = true;
+        credit.giveBack(creditBytes);
+    }
+
+    @Override
+    public void noteAcknowledged(long sequence) {
+        acknowledgedSequence = sequence;
+        isAcknowledgeDue = true;
+    }
+
+    @Override
+    public void tell() {
+        Peer peer = connection.peer();
+        if (peer != null) {
+            if (isConfirmDue) {
+                frames.sendConfirmed(peer, number, confirmedSequence);
+            }
+            if (isAcknowledgeDue) {
+                frames.acknowledgeConfirmed(peer, number, acknowledgedSequence);
+            }
+        }
+        isConfirmDue = false;
+        isAcknowledgeDue = false;
+    }
+
+    /** Makes the client wait for the outcome of its next send. On the wire this is a rejection of sequence 0. */
+    void requireConfirmations() {
+        connection.tell(peer -> frames.sendRejected(peer, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
+    }
+
+    /** Rejects a send or commit that has waited too long for a full or paused destination. */
+    void rejectTimedOut(long sequence, int creditBytes, Intake obstacle, long waitedMs) {
+        refuseForNow(sequence, ErrorCode.SEND_TIMED_OUT, describe(obstacle) + " waitedMs=" + waitedMs);
+        credit.giveBack(creditBytes);
+    }
+
+    /** Returns the error text for a destination that accepts no messages, naming its slowest consumer. */
+    String describe(Intake obstacle) {
+        return obstacle.describe() + connection.population().slowestAt(obstacle.fullQueue());
+    }
+}
