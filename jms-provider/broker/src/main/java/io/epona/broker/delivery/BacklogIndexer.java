@@ -16,13 +16,18 @@ import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
 public final class BacklogIndexer implements BacklogIndex.Source {
-    /** A burst of more than a thousand messages in a millisecond takes their numbers up to about so far ahead of the clock. */
+    /**
+     * A burst of over a thousand messages per millisecond takes message numbers up to about this far ahead of the
+     * clock.
+     */
     private static final long BURST_MS = 100;
 
-    /** How many older entries one run scans, of all queues together. */
+    /** How many older entries one run scans, over all queues. */
     private static final int SCAN_LIMIT = 1_000;
 
-    /** It also scans up to so many new entries of each queue, so that producers cannot outrun it and starve consumers. */
+    /**
+     * A run also scans up to this many new entries per queue, so that producers cannot outrun it and starve consumers.
+     */
     private static final int NEW_ENTRY_LIMIT = 50_000;
 
     private final Queue<BacklogIndex> pending;
@@ -44,7 +49,7 @@ public final class BacklogIndexer implements BacklogIndex.Source {
         this.clock = clock;
     }
 
-    /** Does a bounded amount of work; whether there was any. No group of records may be open. */
+    /** Does a bounded amount of work, and returns whether there was any. No record group may be open. */
     public boolean run() {
         int count = pending.size();
         int left = SCAN_LIMIT;
@@ -52,7 +57,7 @@ public final class BacklogIndexer implements BacklogIndex.Source {
             BacklogIndex index = pending.remove();
             if (index.isCurrent()) {
                 int added = (int) Math.min(NEW_ENTRY_LIMIT, index.takeAddedCount());
-                // One more, so that the scan notices its end.
+                // One extra, so that the scan detects its end.
                 int scanned = catchUp(index, added + left + 1);
                 left = Math.max(0, left - Math.max(0, scanned - added));
             }
@@ -65,9 +70,8 @@ public final class BacklogIndexer implements BacklogIndex.Source {
         isInFlightRemoved = false;
         int scanned = index.catchUp(limit, onReplaced);
         if (!removed.isEmpty()) {
-            // A restart that misses the record replaces the messages again. But for one in flight the record also
-            // stands for
-            // the acknowledgement, which writes none of its own.
+            // If the record is lost, the messages are replaced again after the restart. For an in-flight message,
+            // however, it also stands in for the acknowledgement, which writes no record of its own.
             effects.need(isInFlightRemoved ? effects.usualLevel() : Durability.OS)
                     .run(() -> deliveries.removal().record(index.queue(), removed, true));
         }
@@ -75,8 +79,8 @@ public final class BacklogIndexer implements BacklogIndex.Source {
     }
 
     /**
-     * A message in flight leaves the journal at once, too. Otherwise: 1. The newer one is consumed. 2. The broker restarts, and
-     * finds only the older one. 3. A consumer gets the stale value last.
+     * An in-flight message is also removed from the journal at once. Otherwise: 1. The newer message is consumed. 2.
+     * The broker restarts, and finds only the older one. 3. A consumer receives the stale value last.
      */
     private void replace(EntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
@@ -100,14 +104,14 @@ public final class BacklogIndexer implements BacklogIndex.Source {
     @Override
     public long arrivalOnRelease(long dueMs) {
         long nowMs = clock.time();
-        // Numbers are ahead of a clock that was set back, and cannot be compared with due times then.
+        // If the clock was set back, message numbers are ahead of it and cannot be compared with due times.
         boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs + BURST_MS;
         return dueMs > nowMs || isClockBehind ? publisher.takeNumber() : arrivalAt(dueMs);
     }
 
     @Override
     public long arrivalByHeaders(EncodedMessage message) {
-        // One that is due before its delivery time was rescheduled.
+        // A message that is due before its delivery time was rescheduled.
         long dueMs = message.dueMs();
         return dueMs <= 0 || dueMs > clock.time() ? 0 : arrivalAt(dueMs);
     }

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages that are given up to the queue that their policy names. The message and its removal are one group of
- * records, so that a crash leaves it in one of the two places.
+ * Moves messages to the dead-letter or expiry queue that their policy names. The copy and the removal are one record
+ * group, so a crash leaves the message in exactly one of the two queues.
  */
 public final class DeadLetters {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadLetters.class);
@@ -58,7 +58,7 @@ public final class DeadLetters {
         this.reader = reader;
     }
 
-    /** Why a message is given up. */
+    /** Why a message is dead-lettered. */
     enum Cause {
         MAX_DELIVERIES("maxDeliveries"),
         EXPIRED("expired"),
@@ -71,18 +71,18 @@ public final class DeadLetters {
             this.label = label;
         }
 
-        /** As the dead letter says it. */
+        /** The value of the dead letter's {@code JMS_Epona_DeadLetterCause} property. */
         String label() {
             return label;
         }
     }
 
-    /** What came of giving a message up. */
+    /** The result of an attempt to dead-letter a message. */
     enum Outcome {
         MOVED,
-        /** There is no queue for it: it is for the caller to remove it. */
+        /** No queue is configured: the caller must remove the message. */
         TO_BE_DROPPED,
-        /** There is no room for it now, or it is damaged and will be quarantined: it stays where it is. */
+        /** The message stays: there is no room for it now, or it is corrupt and will be quarantined. */
         TO_BE_KEPT
     }
 
@@ -94,7 +94,7 @@ public final class DeadLetters {
         return routes;
     }
 
-    /** Dead-letters a message that has expired or was delivered too often. It was taken out of flight, or waits. */
+    /** Dead-letters a message that has expired or reached its delivery limit. No consumer may still hold it. */
     Outcome giveUp(MessageQueue queue, EntryChunk chunk, int index, Cause cause, long nowMs) {
         String target = cause == Cause.EXPIRED
                 ? routes.expiryQueue(queue.fullName())
@@ -135,7 +135,7 @@ public final class DeadLetters {
             move(queue, chunk, index, to, properties(cause, nowMs));
             return Outcome.MOVED;
         } catch (RefusedException e) {
-            LOGGER.warn("message cannot be given up: queue={} to={} reason={}", queue.name(), target, e.getMessage());
+            LOGGER.warn("message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
             return Outcome.TO_BE_KEPT;
         }
     }

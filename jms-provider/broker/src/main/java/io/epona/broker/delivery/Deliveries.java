@@ -29,15 +29,18 @@ import java.util.Map;
 import java.util.Set;
 import org.agrona.concurrent.EpochClock;
 
-/** Hands messages out, and takes them off the books when they are done with. */
+/**
+ * Schedules and dispatches the queues that have work, and reads their messages for delivery and browsing. Event loop
+ * only.
+ */
 public final class Deliveries {
-    /** Messages that one queue hands out before the next has its turn. */
+    /** How many messages a queue delivers before the next queue's turn. */
     private static final int TURN_LIMIT = 256;
 
-    /** Likewise of one whose messages nobody waits for, so that others need not wait for them. */
+    /** The lower limit for a queue that delivers history, so that it does not delay live traffic. */
     private static final int PATIENT_TURN_LIMIT = 32;
 
-    /** With so many queues due, a dispatch takes noticeably long. */
+    /** With this many scheduled queues, a dispatch takes noticeably long. */
     private static final int LONG_COUNT = 16;
 
     private final IndexedLog log;
@@ -51,7 +54,7 @@ public final class Deliveries {
     private final StageTimes stages;
     private final FreshQueue<MessageQueue> scheduled = new FreshQueue<>();
     private final ArrayDeque<MessageQueue> waitingForDisk = new ArrayDeque<>();
-    /** Queues of which all that is new is a message that is not durable, and where these messages are. */
+    /** Queues whose only new work is a message that is not durable yet, and the positions of those messages. */
     private final FreshQueue<MessageQueue> expectant = new FreshQueue<>();
 
     private final LongArrayQueue expected = new LongArrayQueue();
@@ -59,14 +62,14 @@ public final class Deliveries {
     private final MessageRewriter rewriter = new MessageRewriter();
     private final Turn turn;
     private final Prefetch prefetch = new Prefetch();
-    /** Who wants to know when a queue has handed out all that it can at this time. */
+    /** Tasks to run when a queue has delivered all that it currently can. */
     private final Map<MessageQueue, List<Runnable>> lookers = new HashMap<>();
 
-    /** Queues with messages of the past. */
+    /** Queues that deliver history. */
     private final Set<MessageQueue> patient = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private long handedOutCount;
-    /** The time of the present {@link #dispatch}. */
+    /** The time of the current {@link #dispatch}. */
     private long dispatchMs;
 
     public Deliveries(IndexedLog log, EpochClock clock, Policies policies, Ends ends, MessageReader message) {
@@ -83,35 +86,32 @@ public final class Deliveries {
         this.stages = new StageTimes(journal);
     }
 
-    /** What can become of a message other than that it is delivered and acknowledged. */
+    /** The collaborators that remove, expire, requeue and count messages. */
     public record Ends(Removal removal, Expiry expiry, Returns returns, Traffic traffic) {}
 
-    /** What takes messages off the books. */
     public Removal removal() {
         return removal;
     }
 
-    /** How messages have left their queues. */
     public Traffic traffic() {
         return traffic;
     }
 
-    /** How long messages take from one stage to the next. */
+    /** The latencies between the stages of a message. */
     public StageTimes stages() {
         return stages;
     }
 
-    /** What becomes of messages that come back. */
     public Returns returns() {
         return returns;
     }
 
-    /** Whether so many queues are due that others should not wait until all have had their turns. */
+    /** Whether so many queues are scheduled that other work should not wait for all their turns. */
     public boolean isLong() {
         return scheduled.size() >= LONG_COUNT;
     }
 
-    /** Has a queue dispatched in this duty cycle or, if there is nothing to hand out before that, once a message is durable. */
+    /** Schedules a queue for this duty cycle or, if its only work is a new message, for when that is durable. */
     public void schedule(MessageQueue queue) {
         if (!queue.isScheduled()) {
             queue.setScheduled(true);
@@ -125,7 +125,7 @@ public final class Deliveries {
         }
     }
 
-    /** Whether nobody waits for the messages of a queue, which are of the past. */
+    /** Marks a queue as delivering history, which gives it shorter turns. */
     public void setPatient(MessageQueue queue, boolean isPatient) {
         if (isPatient) {
             patient.add(queue);
@@ -134,7 +134,7 @@ public final class Deliveries {
         }
     }
 
-    /** Has something done as soon as a queue has handed out all that it can at this time. */
+    /** Runs a task as soon as the queue has delivered all that it currently can. */
     public void afterTurn(MessageQueue queue, Runnable task) {
         lookers.computeIfAbsent(queue, key -> new ArrayList<>(1)).add(task);
         schedule(queue);
@@ -149,12 +149,12 @@ public final class Deliveries {
         }
     }
 
-    /** How many messages have been handed out so far. */
+    /** The number of deliveries so far. */
     public long handedOutCount() {
         return handedOutCount;
     }
 
-    /** Looks again at the queues whose next message was not durable. */
+    /** Reschedules the queues whose next message was not durable. */
     public void onDurable() {
         for (MessageQueue queue = waitingForDisk.poll(); queue != null; queue = waitingForDisk.poll()) {
             scheduled.add(queue);
@@ -166,7 +166,7 @@ public final class Deliveries {
         }
     }
 
-    /** Gives every queue that is due one turn; whether one needs another. */
+    /** Gives each scheduled queue one turn, and returns whether any needs another. */
     public boolean dispatch() {
         if (!journal.mayHandOut()) {
             return false;
@@ -207,7 +207,7 @@ public final class Deliveries {
         return !scheduled.isEmpty();
     }
 
-    /** Takes a message out of flight that had expired before its client could show it to anybody. */
+    /** Settles an in-flight message that expired before the client delivered it to the application. */
     public void expire(QueueConsumer consumer, long deliveryId) {
         MessageQueue queue = consumer.queue();
         expiry.begin(clock.time());
@@ -221,44 +221,43 @@ public final class Deliveries {
         expiry.end(queue);
     }
 
-    /** Takes a message out of a queue for good; its number is added to {@code numbers} if the journal must know. */
+    /** Removes a message permanently, and adds its number to {@code numbers} if the removal must be journaled. */
     public void remove(MessageQueue queue, EntryChunk chunk, int index, LongArrayList numbers) {
         removal.remove(queue, chunk, index, numbers);
     }
 
-    /** Drops all messages of a queue that goes; nothing of it may be in flight any more. */
+    /** Drops all messages of a deleted queue. None may still be in flight. */
     public void discard(MessageQueue queue) {
         traffic.onDiscarded(queue);
         removal.discard(queue);
         patient.remove(queue);
     }
 
-    /** The messages that a selector selects; null if there is no selector. */
+    /** Creates the filter for a selector; null if the selector is null. */
     public EntryFilter filter(Selector selector) {
         return selector == null ? null : new SelectorFilter(selector, log.sieve(selector), message);
     }
 
-    /** Whether it is remembered who got the messages of a queue. */
+    /** Whether all deliveries of a queue are traced. */
     public boolean isTraced(MessageQueue queue) {
         return policies.trace(queue.fullName()) == Tracking.Trace.ON;
     }
 
-    /** Whether the time of a message has passed, so that it is not to be shown to anybody. */
+    /** Whether a message has expired and must not be delivered. */
     public boolean isExpired(EntryChunk chunk, int index) {
         return chunk.isExpired(index, clock.time());
     }
 
-    /** What reads the messages of queues. */
     public MessageReader reader() {
         return message;
     }
 
-    /** As {@link MessageReader#stored}; valid until the next one is looked at. */
+    /** See {@link MessageReader#stored}. Valid until the next message is read. */
     public StoredMessage stored(EntryChunk chunk, int index) {
         return message.stored(chunk, index);
     }
 
-    /** Finds the bytes of a message that is handed out; valid until the next one is looked at. */
+    /** Counts a delivery and reads its message. The result is valid until the next message is read. */
     public MessageReader handOut(EntryChunk chunk, int index) {
         handedOutCount++;
         if (chunk.deliveryCount(index) > 0) {
@@ -270,7 +269,7 @@ public final class Deliveries {
         return message;
     }
 
-    /** As {@link #handOut}, for a message of the past, which says so. */
+    /** Like {@link #handOut}, for a message from history, which is marked as such. */
     public MessageReader handOutAgain(EntryChunk chunk, int index) {
         handedOutCount++;
         if (chunk.deliveryCount(index) > 0) {
@@ -282,10 +281,10 @@ public final class Deliveries {
     }
 
     /**
-     * Finds the bytes of a message that is shown without being handed out, as {@link #handOut} does.
+     * Reads a message for browsing, without delivering it. The result is valid until the next message is read.
      *
-     * @return null if it is not selected, is damaged, has expired, or its delivery time has not come; one that came back and waits for its
-     *     next delivery is shown
+     * @return null if the message does not match, is corrupt, has expired, or its delivery time has not come. A message
+     *     that awaits redelivery is returned
      */
     public MessageReader show(EntryChunk chunk, int index, Selector selector) {
         long nowMs = clock.time();

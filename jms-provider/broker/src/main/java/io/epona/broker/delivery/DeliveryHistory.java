@@ -12,28 +12,29 @@ import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Who got which messages, and why others left their queues, which the log does not say: as much as there is room for, the oldest is
- * forgotten first. Messages that came and went together take one entry. Event loop only.
+ * A bounded in-memory trace of what the journal does not record: which consumer received each message, and why other
+ * messages left their queues. The oldest entries are evicted first. Consecutive messages delivered together share one
+ * entry. Event loop only.
  */
 public final class DeliveryHistory {
-    /** What is remembered of a message that was handed out. */
+    /** The event name of a delivery. */
     public static final String DELIVERED = "delivered";
 
-    /** The place of an event that was never remembered. */
+    /** The slot of an event that has not been recorded. */
     public static final int NOWHERE = -1;
 
     private static final long MAX_LENGTH = 16 * 1024 * 1024;
     private static final int PART_OF_HEAP = 64;
     private static final int FIRST_CAPACITY = 256;
-    /** Of an entry without its event. */
+    /** Size of an entry without its event. */
     private static final int ENTRY_LENGTH = 32;
 
     private static final int EVENT_LENGTH = 128;
 
-    /** Of so many messages one is remembered where a sample is enough. */
+    /** Sampled tracing records one in this many messages. */
     private static final int SAMPLE = 100;
 
-    /** Nobody wants to know more of one message. */
+    /** The maximum number of events reported for one message. */
     private static final int TELL_LIMIT = 1_000;
 
     private final Journal journal;
@@ -44,7 +45,7 @@ public final class DeliveryHistory {
     private int[] counts = new int[0];
     private long[] timesMs = new long[0];
     private long[] positions = new long[0];
-    /** The event of each entry, by its place among {@link #known}. */
+    /** Each entry's event, as a slot of {@link #known}. */
     private int[] events = new int[0];
 
     private int oldest;
@@ -52,8 +53,8 @@ public final class DeliveryHistory {
     private long length;
 
     /**
-     * The events that entries name, and how many do. Deliveries of thousands of consumers would otherwise look at thousands of
-     * objects, far from the processor's caches, each time that an old one is forgotten.
+     * The events that entries refer to, and their reference counts. Keeping the counts in an array avoids a cache miss
+     * on one of thousands of event objects each time that an old entry is evicted.
      */
     private Happening[] known = new Happening[FIRST_CAPACITY];
 
@@ -67,7 +68,7 @@ public final class DeliveryHistory {
     private long nowMs;
     private long position;
 
-    /** Takes a 64th of the heap, but not more than 16 MiB. */
+    /** Uses a 64th of the heap, and at most 16 MiB. */
     public DeliveryHistory(Journal journal, EpochClock clock, Policies policies) {
         this(journal, clock, policies, Math.min(MAX_LENGTH, Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
     }
@@ -79,17 +80,13 @@ public final class DeliveryHistory {
         this.limit = limit;
     }
 
-    /** What happened to messages: one object for all that a consumer gets. */
+    /** A traced event. One instance serves all deliveries to a consumer. */
     public static final class Happening {
         private final QueueName queue;
         private final String name;
         private final String detail;
 
-        /**
-         * An event of messages in a queue.
-         *
-         * @param name {@link #DELIVERED}, or why they left
-         */
+        /** @param name {@link #DELIVERED}, or the reason why the messages left the queue */
         public Happening(QueueName queue, String name, String detail) {
             this.queue = queue;
             this.name = name;
@@ -114,13 +111,13 @@ public final class DeliveryHistory {
     }
 
     /**
-     * What happened to one message.
+     * An event of one message.
      *
-     * @param position where the log ended then
+     * @param position the journal's append position at the time
      */
     public record Memory(long number, long timeMs, long position, Happening event) {}
 
-    /** A queue is about to hand out messages. */
+    /** Called before a queue delivers messages. */
     void begin(MessageQueue queue, long newNowMs) {
         trace = policies.trace(queue.fullName());
         nowMs = newNowMs;
@@ -128,10 +125,10 @@ public final class DeliveryHistory {
     }
 
     /**
-     * A message is handed out by that queue.
+     * Records a delivery from the queue passed to {@link #begin}.
      *
-     * @param place what the last call for this event returned, {@link #NOWHERE} at first: so the event, one of thousands and far from
-     *     the processor's caches, need not be looked at
+     * @param place the result of the last call for this event, initially {@link #NOWHERE}. It avoids a cache miss on
+     *     the event object
      */
     public int onDelivered(long number, Happening event, int place) {
         if (!isRemembered(number)) {
@@ -155,17 +152,17 @@ public final class DeliveryHistory {
         return trace == Trace.ON || trace == Trace.SAMPLED && number % SAMPLE == 0;
     }
 
-    /** By this it is known later what came first: what is remembered, or what the log says. */
+    /** The append position, which orders traced events relative to journal records. */
     long logEnd() {
         return journal.appendPosition();
     }
 
-    /** A message is about to leave a queue, and no consumer has acknowledged it. */
+    /** Records that a message is about to leave a queue without being acknowledged. */
     public void onLeft(MessageQueue queue, long number, String reason) {
         onLeft(queue, number, reason, logEnd());
     }
 
-    /** @param logEnd as it was before that was written to the log */
+    /** @param logEnd the append position before the removal was journaled */
     void onLeft(MessageQueue queue, long number, String reason, long logEnd) {
         begin(queue, clock.time());
         position = logEnd;
@@ -174,13 +171,13 @@ public final class DeliveryHistory {
         }
     }
 
-    /** @return the place of the event */
+    /** @return the event's slot */
     private int add(long number, Happening event, int formerPlace) {
         boolean isKnown = formerPlace != NOWHERE && known[formerPlace] == event;
         int place = isKnown ? formerPlace : know(event);
         uses[place]++;
         length += ENTRY_LENGTH;
-        // The event itself is not forgotten: it has a use that no entry counts for yet.
+        // This event cannot be evicted: its reference count already includes the new entry.
         while (length > limit && count > 0) {
             forgetOldest();
         }
@@ -230,7 +227,7 @@ public final class DeliveryHistory {
         oldest = 0;
     }
 
-    /** A full ring from its oldest entry on, with more room. */
+    /** Copies a full ring into a larger array, oldest entry first. */
     private long[] straightened(long[] ring, int capacity) {
         long[] straight = Arrays.copyOfRange(ring, oldest, oldest + capacity);
         System.arraycopy(ring, 0, straight, count - oldest, oldest);
@@ -243,7 +240,7 @@ public final class DeliveryHistory {
         return straight;
     }
 
-    /** What is remembered of a message, in the order in which it happened; only the last of very much. */
+    /** The traced events of a message in chronological order; only the latest if there are very many. */
     public List<Memory> of(long number) {
         ArrayDeque<Memory> found = new ArrayDeque<>();
         for (int i = 0; i < count; i++) {

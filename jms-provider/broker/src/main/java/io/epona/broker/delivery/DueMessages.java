@@ -8,17 +8,17 @@ import io.epona.broker.queue.Rescheduling;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Looks at messages when their times have come: those that were delayed are handed out, those that have expired are not any
- * more. One timer stands for all of them, and there is none while nothing waits.
+ * Releases delayed messages and expires messages when their deadlines pass. One timer serves all of them, and none is
+ * set while there is no deadline.
  */
 public final class DueMessages {
-    /** How many runs of messages one duty cycle looks at. */
+    /** How many chunks one duty cycle processes. */
     private static final int RUN_LIMIT = 16;
 
-    /** Times are those of a clock that may be set: it is looked at this often. */
+    /** Deadlines are wall-clock times and the clock may be adjusted, so it is checked at this interval. */
     private static final long CLOCK_CHECK_MS = 1_000;
 
-    /** Messages that a former consumer may hold are looked at when that is known, or so much later. */
+    /** Retry interval for messages that a former consumer may still hold. */
     private static final long HOLDER_CHECK_MS = 20;
 
     private static final long NO_TIMER = Long.MAX_VALUE;
@@ -37,7 +37,7 @@ public final class DueMessages {
         this.clock = clock;
     }
 
-    /** Deals with some of the messages that are due. */
+    /** Processes a bounded number of due chunks. */
     public void release() {
         if (deadlines.nextMs() == Deadlines.NEVER) {
             return;
@@ -57,7 +57,7 @@ public final class DueMessages {
         }
     }
 
-    /** The duty cycle ends: makes sure that another begins when the next message is due. */
+    /** Called at the end of a duty cycle. Ensures that another one starts when the next message is due. */
     public void arm() {
         long nextMs = deadlines.nextMs();
         if (nextMs == Deadlines.NEVER) {

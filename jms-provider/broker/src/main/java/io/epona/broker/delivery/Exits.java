@@ -1,6 +1,6 @@
 package io.epona.broker.delivery;
 
-/** How messages have left a queue, or several, since the broker's start, and how many were handed out again. */
+/** Counts by cause the messages that left one or more queues since the broker started, and the redeliveries. */
 public final class Exits {
     private long redelivered;
     private long deadLettered;
@@ -9,12 +9,11 @@ public final class Exits {
     private long taken;
     private long acknowledged;
 
-    /** A message is handed out that had been before. */
     void onRedelivered() {
         redelivered++;
     }
 
-    /** A message was given up, whether there was a queue for it or not. */
+    /** Counts a dead-lettered message, even if it was dropped for lack of a dead-letter queue. */
     void onGivenUp(DeadLetters.Cause cause) {
         if (cause == DeadLetters.Cause.EXPIRED) {
             expired++;
@@ -30,7 +29,7 @@ public final class Exits {
         taken += count;
     }
 
-    /** Adds those of a queue that is gone. */
+    /** Adds the counters of a deleted queue. */
     void add(Exits other, long removed) {
         redelivered += other.redelivered;
         deadLettered += other.deadLettered;
@@ -44,12 +43,12 @@ public final class Exits {
         return redelivered;
     }
 
-    /** Those that were delivered too often. */
+    /** Messages that reached the delivery limit. */
     public long deadLettered() {
         return deadLettered;
     }
 
-    /** Those for which a destination had no room. */
+    /** Messages evicted by a destination limit. */
     public long limited() {
         return limited;
     }
@@ -59,9 +58,9 @@ public final class Exits {
     }
 
     /**
-     * How many were consumed.
+     * The number of consumed messages.
      *
-     * @param removed how many have left the queues that are there, for whatever reason
+     * @param removed how many messages have left the existing queues, for any reason
      */
     public long acknowledged(long removed) {
         return acknowledged + removed - deadLettered - limited - expired - taken;

@@ -9,11 +9,11 @@ import io.epona.protocol.Durability;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
- * Takes messages that have expired out of one queue at a time, and tells the journal of all of them together: a restart
- * that does not know would find them expired anyway, so nobody waits for the disk.
+ * Removes the expired messages of one queue at a time, and journals the removals in one record. Nothing waits for an
+ * fsync: if the record is lost, the messages expire again after the restart.
  */
 public final class Expiry implements EntryVisitor {
-    /** After which time one that could not be moved is tried again. */
+    /** Retry delay for a message that could not be moved to the expiry queue. */
     private static final long RETRY_MS = 1_000;
 
     private final DeadLetters deadLetters;
@@ -28,7 +28,7 @@ public final class Expiry implements EntryVisitor {
         this.effects = effects;
     }
 
-    /** The messages that it is given next are of one queue. {@link #end} follows. */
+    /** Starts a batch of messages from one queue. {@link #end} must follow. */
     void begin(long newNowMs) {
         nowMs = newNowMs;
         dropped.clear();
@@ -47,7 +47,7 @@ public final class Expiry implements EntryVisitor {
         }
     }
 
-    /** All messages of the queue have been given. */
+    /** Ends the batch and journals the removals. */
     void end(MessageQueue queue) {
         if (!dropped.isEmpty()) {
             effects.need(Durability.OS).run(() -> removal.record(queue, dropped, true));

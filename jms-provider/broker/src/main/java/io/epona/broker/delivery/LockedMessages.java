@@ -8,7 +8,8 @@ import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
 
 /**
- * Messages of one queue that a branch has consumed, and which stay locked there; in columns, as they may be very many.
+ * The messages of one queue that an XA branch has consumed and keeps locked. Stored in parallel arrays, because there
+ * may be very many.
  */
 public final class LockedMessages {
     private static final int INITIAL_CAPACITY = 8;
@@ -16,7 +17,7 @@ public final class LockedMessages {
     private EntryChunk[] chunks = new EntryChunk[INITIAL_CAPACITY];
     private int[] handles = new int[INITIAL_CAPACITY];
     private int count;
-    /** Their numbers, once somebody has asked for one. */
+    /** The message numbers; built on the first lookup. */
     private LongHashSet numbers;
 
     public void add(EntryChunk chunk, int index) {
@@ -36,7 +37,7 @@ public final class LockedMessages {
         return count;
     }
 
-    /** Whether it has a message; a resuming client may ask for each of them. */
+    /** Uses a hash set, because a resuming client may look up every message. */
     public boolean contains(long messageNumber) {
         if (numbers == null) {
             numbers = new LongHashSet();
@@ -45,14 +46,14 @@ public final class LockedMessages {
         return numbers.contains(messageNumber);
     }
 
-    /** Shows them in the order in which they were consumed. */
+    /** Visits the messages in the order in which they were consumed. */
     public void forEach(EntryVisitor visitor) {
         for (int i = 0; i < count; i++) {
             visitor.onEntry(chunks[i], chunks[i].resolve(handles[i]));
         }
     }
 
-    /** The numbers of those that outlive the broker. */
+    /** The numbers of the messages that are journaled in a durable queue. */
     public LongArrayList durableNumbers() {
         LongArrayList durable = new LongArrayList();
         forEach((chunk, index) -> {

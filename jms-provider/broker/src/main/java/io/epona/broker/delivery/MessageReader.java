@@ -19,13 +19,13 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * Finds the bytes of a message that a queue refers to, in the journal or in memory, and checks them. It points at one message at
- * a time, until the journal is used in another way. Damage is reported for quarantine, and never thrown.
+ * Reads and verifies queued messages from the journal or memory. The reader points at one message at a time, until the
+ * journal is next used. Corruption is reported for quarantine and never thrown.
  */
 public final class MessageReader {
-    /** No record is longer than its message by more: 14 bytes for each of 65,534 queues, and the fixed fields. */
+    /** The most that a record adds to its message: 14 bytes for each of 65,534 queues, and the fixed fields. */
     private static final int MAX_RECORD_OVERHEAD = 1024 * 1024;
-    /** About what a record for a few queues has in front of its message, with some to spare. */
+    /** A generous estimate of what precedes the message in a record for a few queues. */
     private static final int USUAL_RECORD_OVERHEAD = 256;
 
     private final Journal journal;
@@ -50,7 +50,7 @@ public final class MessageReader {
     /**
      * Points at the message of an entry.
      *
-     * @return false if it is damaged. It is reported then, and this points at a placeholder
+     * @return false if the message is corrupt. It is then reported, and the reader points at a placeholder
      */
     boolean read(EntryChunk chunk, int index) {
         if (find(chunk.position(index)) && MessageChecksum.matches(checksum, buffer, offset, length)) {
@@ -61,14 +61,14 @@ public final class MessageReader {
         return false;
     }
 
-    /** Points at the message of an entry that was found intact just before, with no use of the journal since. */
+    /** Points at a message that was just verified. The journal must not have been used since. */
     void readAgain(EntryChunk chunk, int index) {
         if (position != chunk.position(index)) {
             read(chunk, index);
         }
     }
 
-    /** Returns false if the record is damaged. */
+    /** Returns false if the record is corrupt. */
     private boolean find(long newPosition) {
         position = newPosition;
         if (position < 0) {
@@ -85,32 +85,34 @@ public final class MessageReader {
             throw e;
         }
         if (!stored.wrap(record)) {
-            throw new IllegalStateException("no message here: position=" + position + " type=" + record.type());
+            throw new IllegalStateException("record is not a message: position=" + position + " type=" + record.type());
         }
         isPersistent = !stored.isSpilled();
         show(stored.stored());
         return true;
     }
 
-    /** Well-formed, so that its headers can be read, and with a wrong checksum, so that no copy passes for the message. */
+    /**
+     * Well-formed, so that its headers can be read, but with a wrong checksum, so that no copy passes as the original.
+     */
     private static StoredMessage placeholder(QueueName queue) {
         StoredMessage empty = new OwnMessage()
                 .encode(new OwnMessage.Fields(!queue.isTopic(), queue.destination(), "", Map.of(), ""), 0);
         return new StoredMessage(empty.buffer(), empty.offset(), empty.length(), empty.checksumToKeep() == 1 ? 2 : 1);
     }
 
-    /** The message of an entry, for a look at its headers. For a damaged one, a placeholder without id and properties. */
+    /** Reads a message for its headers. A corrupt one yields a placeholder without id and properties. */
     public StoredMessage stored(EntryChunk chunk, int index) {
         read(chunk, index);
         return current();
     }
 
-    /** The message of an entry, to be copied; null if it is damaged. */
+    /** Reads a message for copying; null if it is corrupt. */
     public StoredMessage intact(EntryChunk chunk, int index) {
         return read(chunk, index) ? current() : null;
     }
 
-    /** The message of a large transaction, which is in no queue yet; null if it is damaged. */
+    /** Reads a message of a large transaction, which is in no queue yet; null if it is corrupt. */
     public StoredMessage pending(EntryChunk chunk, int index) {
         if (find(chunk.position(index)) && current().isIntact()) {
             return current();
@@ -119,17 +121,17 @@ public final class MessageReader {
         return null;
     }
 
-    /** Has the bytes of such a damaged message quarantined, since no queue will refer to it. */
+    /** Quarantines the bytes of a corrupt message of a large transaction, which no queue will refer to. */
     public void quarantinePending(EntryChunk chunk, int index) {
         damage.report(new DamageReports.Orphan(chunk.position(index), salvage(chunk, index)));
     }
 
-    /** The bytes of a message without any check; if it cannot be told where in its record they are, all of the record. */
+    /** Returns a message's bytes without verification, or its whole record if the message cannot be located in it. */
     public byte[] salvage(EntryChunk chunk, int index) {
         if (find(chunk.position(index))) {
             return current().bytes();
         }
-        // The message is the end of the record's body, behind a field with its length.
+        // The message is the last part of the record body, after its length field.
         int messageLength = chunk.length(index);
         content.wrap(
                 Arrays.copyOf(journal.readUnchecked(position, RecordFormat.HEADER_LENGTH), RecordFormat.HEADER_LENGTH));
@@ -148,10 +150,10 @@ public final class MessageReader {
         return new StoredMessage(buffer, offset, length, checksum);
     }
 
-    /** Shows a copy in place of the message that was read. */
+    /** Points at a copy instead of the message that was read. */
     void show(StoredMessage message) {
         if (buffer != message.buffer()) {
-            // To write what is there already would be work for the garbage collector.
+            // Skipping a redundant store avoids the GC write barrier.
             buffer = message.buffer();
         }
         offset = message.offset();
@@ -171,12 +173,12 @@ public final class MessageReader {
         return length;
     }
 
-    /** The checksum to send with it. */
+    /** The checksum to send with the message. */
     public int checksum() {
         return current().checksumToKeep();
     }
 
-    /** Whether it outlives the broker. */
+    /** Whether the message survives a restart. */
     public boolean isPersistent() {
         return isPersistent;
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Overflow {
     private static final Logger LOGGER = LoggerFactory.getLogger(Overflow.class);
 
-    /** How many backlogs, and how many messages, one duty cycle deals with. */
+    /** How many backlogs, and how many messages, one duty cycle processes. */
     private static final int BACKLOG_LIMIT = 1_000;
 
     private static final int MESSAGE_LIMIT = 1_000;
@@ -46,14 +46,14 @@ public final class Overflow {
 
     private boolean isTimerSet;
     private int left;
-    /** How many listed backlogs have had no turn since the list was last gone through. */
+    /** How many listed backlogs have yet to be checked in the current pass. */
     private int unvisitedCount;
     /** How many were listed when the last duty cycle ended. */
     private int carriedCount;
 
     private enum Result {
         WITHIN_LIMITS,
-        /** To be tried again in the next duty cycle, which whatever it waits for brings about. */
+        /** Retried in the next duty cycle, which the awaited event triggers. */
         DEFERRED,
         /** There is nowhere to move the oldest message to. */
         STALLED
@@ -130,7 +130,7 @@ public final class Overflow {
         backlog.endDeferral();
         if (backlog.setStalled(result == Result.STALLED)) {
             LOGGER.warn(
-                    "limit is exceeded, but messages cannot be dead-lettered and stay: destination={} queue={} ready={}"
+                    "limit exceeded, but messages cannot be dead-lettered: destination={} queue={} ready={}"
                             + " remedy=\"check deadLetterQueue and disk space\"",
                     backlog.destination().uri(),
                     owner.queue().name(),
@@ -147,13 +147,13 @@ public final class Overflow {
             if (left <= 0 || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
                 return Result.DEFERRED;
             } else if (backlog.limits().isForOldest() && chunk.isExpired(index, nowMs)) {
-                // Its turn to expire is about to come, and it belongs in the expiry queue.
+                // The message is about to be expired, and belongs in the expiry queue.
                 return Result.DEFERRED;
             } else if (owner.correctArrival(chunk, index)) {
                 left--;
                 continue;
             } else if (!backlog.limits().isForOldest()) {
-                // Producers are held back instead, by the age that has just been verified.
+                // Producers are blocked instead, based on the age that has just been verified.
                 break;
             } else if (backlog.limits().atLimit() == AtLimit.DROP_OLDEST) {
                 drop(owner.queue(), chunk, index);

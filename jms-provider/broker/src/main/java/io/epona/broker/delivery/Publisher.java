@@ -30,12 +30,15 @@ import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts messages where they belong: into the journal or memory, and into the queues of their destination. */
+/**
+ * Routes sent messages, stores them in the journal or memory, and adds them to their destination's queues. Event loop
+ * only.
+ */
 public final class Publisher {
     private static final Logger LOGGER = LoggerFactory.getLogger(Publisher.class);
     private static final Origin NO_ORIGIN = new Origin(0, 0);
 
-    /** Of a message that is in one queue. */
+    /** The delivery counts of an undelivered message that is in one queue. */
     private static final IntArrayList NO_DELIVERIES = new IntArrayList(new int[1], 1, 0);
 
     private final Destinations destinations;
@@ -45,7 +48,7 @@ public final class Publisher {
     private final boolean isJournalDurable;
     private final EncodedMessage encoded = new EncodedMessage();
     private final GroupReader groups = new GroupReader();
-    /** The message that {@link #encoded} looks at. */
+    /** The message that {@link #encoded} wraps. */
     private StoredMessage read;
 
     private final LongArrayList againDueMs = new LongArrayList(new long[1], 1, 0);
@@ -54,7 +57,7 @@ public final class Publisher {
     private final EpochClock clock;
     private long lastNumber;
     private long publishedCount;
-    /** Whether no message has come since the last duty cycle. */
+    /** Whether no number has been assigned since the last duty cycle ended. */
     private boolean isNewCycle;
 
     public Publisher(
@@ -76,7 +79,7 @@ public final class Publisher {
         return lastNumber;
     }
 
-    /** A number that no message will have. */
+    /** Allocates the next number of the sequence that messages and transactions share. */
     public long takeNumber() {
         if (isNewCycle) {
             isNewCycle = false;
@@ -85,41 +88,44 @@ public final class Publisher {
         return ++lastNumber;
     }
 
-    /** A duty cycle ends. What comes next may come after a while, and its number says so. */
+    /**
+     * Called at the end of a duty cycle. The next message may arrive much later, so its number is aligned with the
+     * clock.
+     */
     public void endCycle() {
         isNewCycle = true;
     }
 
-    /** How many messages have come since the broker's start, whether they went anywhere or not. */
+    /** The number of messages sent since the broker started, including those that no queue received. */
     public long publishedCount() {
         return publishedCount;
     }
 
-    /** Messages have come for a target. */
+    /** Counts messages sent to a target. */
     public void onPublished(Target target, long count) {
         publishedCount += count;
         target.onPublished(count);
     }
 
     /**
-     * The broker begins to run. Clients name what they hold by its number, and that message may be lost, with the end of the log
-     * or with all of it. No other one may have its number then, so those of a run begin with the time of day in microseconds:
-     * no broker is given a million messages a second for long. They also keep up with it, so that a number says when its
-     * message came.
+     * Advances the message numbers to the wall-clock time in microseconds. Clients identify unacknowledged messages by
+     * number, and a message may be lost with the tail of the journal or with all of it, so its number must never be
+     * reused. This works because no broker sustains a million messages per second. Numbers also track the clock, so a
+     * number gives the message's arrival time.
      */
     public void begin(long nowMs) {
         resumeAfter(TimeUnit.MILLISECONDS.toMicros(nowMs));
     }
 
-    /** Message numbers go on after this one. */
+    /** Ensures that later message numbers are greater than this one. */
     public void resumeAfter(long number) {
         lastNumber = Math.max(lastNumber, number);
     }
 
     /**
-     * Finds where a message is to go.
+     * Resolves and authorizes a message's destination.
      *
-     * @param previous the target of the sender's last message, tried first: there the sender may send
+     * @param previous the target of the sender's previous message, which is tried first and is already authorized
      */
     public Target route(StoredMessage message, Target previous, Requester sender) throws RefusedException {
         requireWhole(message);
@@ -127,7 +133,7 @@ public final class Publisher {
         if (!isQueue && encoded.destinationKind() != DestinationKind.TOPIC.value()) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "message names no queue or topic: kind=" + encoded.destinationKind());
+                    "message destination is not a queue or topic: kind=" + encoded.destinationKind());
         }
         int at = encoded.offset(Part.DESTINATION);
         int length = encoded.length(Part.DESTINATION);
@@ -147,39 +153,39 @@ public final class Publisher {
         return destinations.target(name, isQueue, sender);
     }
 
-    /** Refuses what is no message, also before it is its turn. */
+    /** Rejects a malformed message. May be called before the message is due to be processed. */
     public void requireWhole(StoredMessage message) {
         read(message);
         if (!encoded.isWhole()) {
-            throw new ViolationException(ErrorCode.MALFORMED_FRAME, "message ends early: length=" + message.length());
+            throw new ViolationException(ErrorCode.MALFORMED_FRAME, "message is truncated: length=" + message.length());
         }
     }
 
-    /** The queues that may have a message of the broker's own; none if its destination is gone. */
+    /** The queues that may receive a message that the broker has stored; none if its destination was deleted. */
     public List<MessageQueue> queuesOf(StoredMessage message) {
         read(message);
         return destinations.queuesOf(encoded.text(Part.DESTINATION), encoded.isForQueue());
     }
 
-    /** The priority of a message of the broker's own. */
+    /** The priority of a message that the broker has stored. */
     public int priorityOf(StoredMessage message) {
         read(message);
         return encoded.priority();
     }
 
-    /** What the confirmation of a message is to wait for. */
+    /** The durability level that the message's confirmation must wait for. */
     public Durability levelOf(StoredMessage message) {
         read(message);
         return encoded.level(effects.usualLevel());
     }
 
     /**
-     * Stores a message and adds it to the queues of its target that are to have it.
+     * Stores a message and adds it to the target's queues that accept it.
      *
      * @param sender null if the broker itself sends it
-     * @param origin the sequence that becomes durable with the message; null for none
+     * @param origin the producer sequence that becomes durable with the message, or null
      * @param endsGroup false within a transaction
-     * @return whether the message is in the journal for good
+     * @return whether the message was journaled as persistent
      */
     public boolean publish(Target target, StoredMessage message, Sender sender, Origin origin, boolean endsGroup) {
         onPublished(target, 1);
@@ -188,12 +194,12 @@ public final class Publisher {
         return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
     }
 
-    /** As {@link #publish}, into these queues, whatever destination the message names. */
+    /** Like {@link #publish}, but into these queues, regardless of the message's destination. */
     boolean store(List<MessageQueue> queues, StoredMessage message, Origin origin, boolean endsGroup) {
         return store(queues, false, message, origin, endsGroup);
     }
 
-    /** @param isRetained whether the log keeps a persistent message even if no queue does that outlives the broker */
+    /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
     private boolean store(
             List<MessageQueue> queues, boolean isRetained, StoredMessage message, Origin origin, boolean endsGroup) {
         read(message);
@@ -206,7 +212,7 @@ public final class Publisher {
         int priority = encoded.priority();
         long expirationMs = encoded.expirationMs();
         long dueMs = encoded.dueMs();
-        // What comes from the journal may be elsewhere once something is written there.
+        // Read the group before appending: an append may recycle the buffer that holds this message.
         long group = groups.groupOf(encoded);
         long position;
         if (isPersistent || isSpilled) {
@@ -233,8 +239,8 @@ public final class Publisher {
     }
 
     /**
-     * Puts a copy of a message of the past into a subscription, at the place of its number. It does not count as one that comes to
-     * its topic: the log speaks of it as of what reclaim has copied.
+     * Inserts a copy of a message from history into a subscription, in number order. The copy is journaled as a
+     * relocation, like those of compaction, so it does not count as a new message of the topic.
      */
     public void storeAgain(MessageQueue subscription, StoredMessage message, long number) {
         read(message);
@@ -247,11 +253,11 @@ public final class Publisher {
     }
 
     /**
-     * Has a subscription that does not outlive the broker refer to a message of the past.
+     * Adds a message from history to a non-durable subscription by reference, without copying it.
      *
-     * @param number of the message, higher than those of all that the subscription has got
-     * @param position where the log has it, in a segment that is not about to be dropped
-     * @param dueMs until when it waits, 0 if it does not
+     * @param number the message number, higher than any that the subscription has received
+     * @param position the journal position, in a segment that is not about to be dropped
+     * @param dueMs the earliest delivery time, or 0 for no delay
      */
     public void refer(MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
         add(subscription, message, number, position, dueMs, false);
@@ -279,7 +285,7 @@ public final class Publisher {
                         groups.groupOf(encoded)));
     }
 
-    /** Looks at a message; the same one is looked at once, whatever is asked of it. */
+    /** Decodes a message, unless it is the one that was decoded last. */
     private void read(StoredMessage message) {
         if (message != read) {
             read = null;
@@ -290,10 +296,10 @@ public final class Publisher {
         }
     }
 
-    /** Notes that a message which nobody waits for was dropped. */
+    /** Logs a rejected message for which no sender awaits a response. */
     public void logRefusal(String sender, RefusedException refusal) {
         LOGGER.warn(
-                "message refused: sender={} code={} reason={}",
+                "message rejected: sender={} code={} reason={}",
                 sender,
                 refusal.code().label(),
                 refusal.getMessage());

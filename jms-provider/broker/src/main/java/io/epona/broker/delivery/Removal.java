@@ -9,7 +9,7 @@ import io.epona.broker.store.LogReferences;
 import io.epona.broker.store.MessageMemory;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
-/** Takes messages off the books when they are done with. */
+/** Removes messages from queues, releases their storage, and journals the removals. */
 public final class Removal {
     private final EffectWriter effects;
     private final LogReferences references;
@@ -22,12 +22,12 @@ public final class Removal {
         memory = stores.memory();
     }
 
-    /** Whether the journal has the message in this queue, so that it must be told when it leaves. */
+    /** Whether the journal has the message in this queue, so that its removal must be journaled. */
     static boolean isRecorded(MessageQueue queue, EntryChunk chunk, int index) {
         return chunk.position(index) >= 0 && queue.isDurable();
     }
 
-    /** Takes a message out of a queue for good; its number is added to {@code numbers} if the journal must know. */
+    /** Removes a message permanently, and adds its number to {@code numbers} if the removal must be journaled. */
     public void remove(MessageQueue queue, EntryChunk chunk, int index, LongArrayList numbers) {
         if (isRecorded(queue, chunk, index)) {
             numbers.addLong(chunk.number(index));
@@ -38,13 +38,13 @@ public final class Removal {
     }
 
     /**
-     * Turns an entry into a non-persistent one, so that a restart does not bring it back, and adds its number to {@code numbers}.
+     * Makes an entry non-persistent, so that a restart does not restore it, and adds its number to {@code numbers}.
      *
-     * @return false if it would not come back anyway, memory has no room, or the message is damaged
+     * @return false if it would not be restored anyway, memory has no room, or the message is corrupt
      */
     boolean moveToMemory(
             MessageQueue queue, EntryChunk chunk, int index, StoredMessage message, LongArrayList numbers) {
-        // Non-persistent messages fill memory to its limit as a matter of course. At twice that, requests are refused.
+        // Non-persistent messages routinely fill memory to its limit. At twice the limit, requests are rejected.
         boolean hasRoom = memory.used() < memory.limit() + memory.limit() / 2;
         if (!isRecorded(queue, chunk, index)
                 || EntryTraits.isSpilled(chunk.traits(index))
@@ -59,19 +59,19 @@ public final class Removal {
         return true;
     }
 
-    /** How many messages have left their queues since the broker's start. */
+    /** The number of messages removed since the broker started. */
     public long removedCount() {
         return removedCount;
     }
 
-    /** Tells the journal; nothing if there are no numbers. */
+    /** Journals the removals, if there are any. */
     void record(MessageQueue queue, LongArrayList numbers, boolean endsGroup) {
         if (!numbers.isEmpty()) {
             effects.messagesRemoved(queue.number(), numbers, endsGroup);
         }
     }
 
-    /** Drops all messages of a queue that goes; nothing of it may be in flight any more. */
+    /** Drops all messages of a deleted queue. None may still be in flight. */
     void discard(MessageQueue queue) {
         queue.forEach(this::letGo);
         queue.retire();

@@ -14,11 +14,11 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * What becomes of messages that were in flight and come back: they are delivered again, at once or later, or given up. The
- * journal hears of those that come back together in one record.
+ * Handles in-flight messages that were not acknowledged: requeues them for immediate or delayed redelivery, or
+ * dead-letters them. Messages that are requeued together are journaled in one record.
  */
 public final class Returns implements EntryVisitor {
-    /** After which time one that cannot be given up for lack of room is delivered again, at the earliest. */
+    /** Minimum redelivery delay for a message that cannot be dead-lettered for lack of room. */
     private static final long RETRY_MS = 1_000;
 
     private final DeadLetters deadLetters;
@@ -43,27 +43,27 @@ public final class Returns implements EntryVisitor {
         this.clock = clock;
     }
 
-    /** Why messages come back. */
+    /** Why messages are requeued. */
     public enum Reason {
-        /** The application has not seen them. */
+        /** They were not delivered to the application. */
         UNSEEN,
-        /** The application has seen them. */
+        /** They were delivered to the application. */
         DELIVERED,
         /**
-         * The client is gone, and the application may have seen them. So they count as delivered; but what it saw for sure
-         * is at most the first one, so only that can be given up for it, or has to wait.
+         * The client is gone, and the application may have received them. They count as delivered, but only the first
+         * one is assumed to have been received, so only it can be dead-lettered or delayed.
          */
         LOST
     }
 
-    /** Takes deliveries of a consumer out of flight, both ends included, and finds another place for their messages. */
+    /** Requeues a consumer's deliveries in this inclusive range of ids. */
     public void putBack(QueueConsumer consumer, long from, long to, Reason newReason) {
         begin(consumer.queue(), newReason);
         consumer.takeInFlight(from, to, this);
         finish();
     }
 
-    /** Finds another place for what a transaction had consumed of a queue, and had locked. */
+    /** Requeues the messages of one queue that a transaction had consumed and locked. */
     public void putBack(MessageQueue from, LockedMessages messages) {
         begin(from, Reason.DELIVERED);
         messages.forEach(this);
@@ -104,12 +104,12 @@ public final class Returns implements EntryVisitor {
         }
     }
 
-    /** Whether another delivery would not be the last one; the first is counted in any case, for JMSRedelivered. */
+    /** Whether another delivery would not be the last allowed. The first always counts, for JMSRedelivered. */
     private boolean isFarFromLast(int deliveryCount) {
         return !mayGiveUp || deliveryCount == 0 || deliveryCount + 1 < policy.maxDeliveries();
     }
 
-    /** The jitter depends on the delivery alone, so that a simulation can be repeated. */
+    /** The jitter depends only on the delivery, so that simulations are reproducible. */
     private long delayMs(long messageNumber, int deliveryCount) {
         long seed = (messageNumber * 31 + deliveryCount) * 31 + queue.number();
         return policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());

@@ -6,9 +6,9 @@ import io.epona.broker.queue.EntryFilter;
 import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.selector.Selector;
 
-/** Wants the messages that a selector selects. */
+/** Filters queue entries with a JMS message selector. */
 record SelectorFilter(Selector selector, Sieve sieve, MessageReader message) implements EntryFilter {
-    /** A long selector takes as long as many short ones. */
+    /** A long selector costs as much as many short ones. */
     private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
 
     @Override
@@ -26,7 +26,6 @@ record SelectorFilter(Selector selector, Sieve sieve, MessageReader message) imp
         return selector.text().length() >>> CHARACTERS_PER_UNIT_SHIFT;
     }
 
-    /** The selector. */
     @Override
     public String toString() {
         return selector.text();

@@ -5,5 +5,7 @@ import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.LogReferences;
 import io.epona.broker.store.MessageMemory;
 
-/** Where messages are kept: the journal, written by effects and referred to, and memory; and what was found damaged there. */
+/**
+ * The broker's message storage: the journal's writer and reference counts, the in-memory store, and corruption reports.
+ */
 public record Stores(EffectWriter effects, LogReferences references, MessageMemory memory, DamageReports damage) {}

@@ -8,14 +8,14 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * How messages have left queues and subscriptions. Nearly all are consumed, so only the others are counted, for the few queues
- * that have any. Event loop only.
+ * Dequeue counters per queue and subscription. Nearly all messages are consumed, so only the other outcomes are
+ * counted, for the few queues that have any. Event loop only.
  */
 public final class Traffic {
     private static final Exits NONE = new Exits();
 
     private final Map<MessageQueue, Exits> byQueue = new IdentityHashMap<>();
-    /** Of subscriptions that have ended, by their topics. */
+    /** Counters of closed subscriptions, by topic. */
     private final Map<String, Exits> endedByTopic = new HashMap<>();
 
     private final Exits all = new Exits();
@@ -26,22 +26,22 @@ public final class Traffic {
         this.history = history;
     }
 
-    /** What is remembered of single messages. */
+    /** The trace of individual messages. */
     public DeliveryHistory history() {
         return history;
     }
 
-    /** Of all queues, those that are gone included. */
+    /** The totals of all queues, including deleted ones. */
     public Exits all() {
         return all;
     }
 
-    /** Of a queue, or of one subscription. */
+    /** The counters of a queue or subscription. */
     public Exits of(MessageQueue queue) {
         return byQueue.getOrDefault(queue, NONE);
     }
 
-    /** Of the subscriptions to a topic that have ended. */
+    /** The totals of a topic's closed subscriptions. */
     public Exits ofEnded(String topic) {
         return endedByTopic.getOrDefault(topic, NONE);
     }
@@ -73,12 +73,12 @@ public final class Traffic {
         damagedInTransit++;
     }
 
-    /** How often that happened since the broker's start. */
+    /** The number of such failures since the broker started. */
     public long damagedInTransit() {
         return damagedInTransit;
     }
 
-    /** A queue goes. What went through a subscription still counts for its topic. */
+    /** Called when a queue is deleted. A subscription's counters are added to its topic's. */
     void onDiscarded(MessageQueue queue) {
         Exits exits = byQueue.remove(queue);
         String name = queue.fullName().destination();
@@ -89,7 +89,7 @@ public final class Traffic {
         }
     }
 
-    /** A topic is gone. */
+    /** Drops the counters of a deleted topic. */
     public void forgetTopic(String name) {
         endedByTopic.remove(name);
     }

@@ -1,4 +1,2 @@
-/**
- * The life of a message: how it is stored, handed out, returned, given up, and taken off the books.
- */
+/** The message lifecycle: publishing, dispatch, redelivery, expiry, dead-lettering and removal. */
 package io.epona.broker.delivery;

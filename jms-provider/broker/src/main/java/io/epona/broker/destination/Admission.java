@@ -5,15 +5,15 @@ import io.epona.broker.store.EffectWriter.StoredMessage;
 import java.util.function.Predicate;
 
 /**
- * Which of the messages of its topic a subscription gets.
+ * Decides which of its topic's messages a subscription receives.
  *
- * @param selector null for all
- * @param isLocal tells the senders whose messages it does not get, null if it gets those of all
+ * @param selector null for all messages
+ * @param isLocal matches the senders that {@code noLocal} excludes; null if there are none
  */
 public record Admission(Selector selector, Predicate<Sender> isLocal) {
     static final Admission ALL = new Admission(null, null);
 
-    /** None for the time being: it gets them later, from the log. */
+    /** Admits nothing for now: the subscription is catching up and reads the messages from the journal. */
     static final Admission LATER = new Admission(null, sender -> true);
 
     boolean isAll() {

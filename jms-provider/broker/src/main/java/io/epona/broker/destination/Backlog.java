@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * only.
  */
 public final class Backlog {
-    /** So many stale heap entries are tolerated in any case. */
+    /** This many stale heap entries are always tolerated. */
     private static final int SPARE_ENTRIES = 64;
 
     private static final long NOT_DEFERRED = Long.MIN_VALUE;
@@ -24,8 +24,8 @@ public final class Backlog {
     /** Null without a last-value key. */
     private final LastValueTable lastValues;
     /**
-     * Each {@linkplain #isCandidate candidate} for the oldest message, at least once. Entries of messages that are no candidates
-     * any more are dropped lazily. Null unless the limits need it.
+     * Contains each {@linkplain #isCandidate candidate} for the oldest message at least once. Stale entries are dropped
+     * lazily. Null unless the limits need it.
      */
     private ArrivalHeap candidates;
 
@@ -78,7 +78,7 @@ public final class Backlog {
         return readyCount;
     }
 
-    /** Adds an entry in its present state to the counters or, with a sign of -1, subtracts it. */
+    /** Adds an entry in its current state to the counters or, with a sign of -1, subtracts it. */
     void count(EntryChunk chunk, int index, int sign) {
         messageCount += sign;
         byteCount += (long) sign * chunk.length(index);
@@ -88,7 +88,7 @@ public final class Backlog {
         }
     }
 
-    /** Whether an entry can be the oldest: limits that evict consider ready messages, the others also those in flight. */
+    /** Whether an entry can be the oldest. Evicting limits consider ready messages; others also those in flight. */
     boolean isCandidate(EntryChunk chunk, int index) {
         return candidates != null
                 && !chunk.isGone(index)
@@ -96,14 +96,14 @@ public final class Backlog {
                 && !(chunk.isInFlight(index) && limits().isForOldest());
     }
 
-    /** An entry may have become a candidate, or got another arrival time. */
+    /** Called when an entry may have become a candidate, or its arrival time has changed. */
     void offer(EntryChunk chunk, int index) {
         if (isCandidate(chunk, index)) {
             candidates.add(owner.arrivalUs(chunk.number(index)), chunk.number(index));
         }
     }
 
-    /** Whether there is an oldest message; the owner's {@link BacklogIndex#entries} then name it. */
+    /** Finds the oldest message, if any; the owner's {@link BacklogIndex#entries} then identify it. */
     public boolean findOldest() {
         while (candidates != null && candidates.size() > 0) {
             if (findFirst(candidates)) {
@@ -127,7 +127,7 @@ public final class Backlog {
         return maxAgeMs > 0 && nowMs - TimeUnit.MICROSECONDS.toMillis(candidates.firstArrivalUs()) >= maxAgeMs;
     }
 
-    /** Whether more is ready than limits that evict allow. The last ready message is never too much. */
+    /** Whether the ready messages exceed an evicting limit. The last ready message is never evicted. */
     public boolean isOverfull() {
         DestinationLimits limits = limits();
         return limits.isForOldest()
@@ -135,7 +135,7 @@ public final class Backlog {
                         || limits.maxBytes() > 0 && readyBytes > limits.maxBytes() && readyCount > 1);
     }
 
-    /** Drops stale and duplicate heap entries, which pile up behind a message that stays, if they are the majority. */
+    /** Drops stale and duplicate heap entries if they are the majority. They pile up behind a long-lived message. */
     public void compact() {
         if (candidates.size() <= 2 * messageCount + SPARE_ENTRIES) {
             return;
@@ -150,7 +150,7 @@ public final class Backlog {
         }
     }
 
-    /** Marks it as listed for a check of its limits; false if it is listed already, or needs no checks. */
+    /** Marks the backlog as listed for a limit check. Returns false if it already is, or needs no checks. */
     boolean awaitTrim() {
         if (isAwaitingTrim || candidates == null) {
             return false;
@@ -159,12 +159,12 @@ public final class Backlog {
         return true;
     }
 
-    /** Its limits were checked; the next change lists it again. */
+    /** Called after the limit check. The next change lists the backlog again. */
     public void endTrim() {
         isAwaitingTrim = false;
     }
 
-    /** Notes that an eviction is put off; for how long it has been by now. */
+    /** Records that an eviction is deferred, and returns for how many milliseconds it has been. */
     public long defer(long nowMs) {
         if (deferredSinceMs == NOT_DEFERRED || nowMs < deferredSinceMs) {
             deferredSinceMs = nowMs;
@@ -172,19 +172,18 @@ public final class Backlog {
         return nowMs - deferredSinceMs;
     }
 
-    /** No eviction is being put off. */
     public void endDeferral() {
         deferredSinceMs = NOT_DEFERRED;
     }
 
-    /** Notes whether it is over its limits with nowhere to move messages; true if it has just become so. */
+    /** Records whether the backlog exceeds its limits and cannot evict. Returns true if it has just stalled. */
     public boolean setStalled(boolean isNowStalled) {
         boolean isNew = isNowStalled && !isStalled;
         isStalled = isNowStalled;
         return isNew;
     }
 
-    /** What it counts against the heap budget, without its messages. */
+    /** The backlog's charge against the heap budget, excluding its messages. */
     long heapBytes() {
         return HeapSizes.DESTINATION / 2
                 + (lastValues == null ? 0 : (long) HeapSizes.LAST_VALUE_KEY * lastValues.keyCount());

@@ -19,18 +19,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sorts the messages of one queue into {@link Backlog}s, and finds those that newer values replace. It observes the queue itself,
- * so it does not matter how a message got there or left. Nothing of it is stored: it is rebuilt from the queue after a restart or
- * a change of settings.
+ * Sorts the messages of one queue into {@link Backlog}s, and finds those that newer last values replace. The index
+ * observes the queue itself, so it does not matter how a message was added or removed. It is not persisted, but rebuilt
+ * from the queue after a restart or a change of settings.
  *
- * <p>Callbacks of the queue only count and take notes. Reading messages is left to {@link #catchUp}, which runs at the end of the
- * duty cycle, when nobody else uses the journal. Event loop only.
+ * <p>Queue callbacks only update counters and record pending work. Messages are read in {@link #catchUp}, which runs at
+ * the end of the duty cycle, when nothing else uses the journal. Event loop only.
  */
 public final class BacklogIndex implements EntryObserver {
-    /** So many empty backlogs of a wildcard subscription are tolerated in any case. */
+    /** This many empty backlogs of a wildcard subscription are always tolerated. */
     private static final int SPARE_BACKLOGS = 64;
 
-    /** A message in a heap or a table. */
+    /** Estimated size of one message's entry in a heap or table. */
     private static final int ROW_BYTES = 32;
 
     private static final long NONE = 0;
@@ -41,11 +41,14 @@ public final class BacklogIndex implements EntryObserver {
     private final boolean isKeyed;
     /** The only backlog; null in a wildcard subscription. */
     private final Backlog whole;
-    /** Of a wildcard subscription, by topic. Those of topics without rules stay empty. */
+    /** A wildcard subscription's backlogs by topic. Those of topics without rules stay empty. */
     private final Map<String, Backlog> byTopic = new HashMap<>();
-    /** Of a wildcard subscription, by message number, for the messages of topics with rules. */
+    /** A wildcard subscription's backlogs by message number, for topics with rules. */
     private final Long2ObjectHashMap<Backlog> byNumber = new Long2ObjectHashMap<>();
-    /** Of messages that were delayed. Another message's arrival time is its number, which follows the clock in microseconds. */
+    /**
+     * Arrival times of delayed messages. Any other message arrived at its number, which tracks the clock in
+     * microseconds.
+     */
     private final Long2LongHashMap arrivalsUs;
     /** Messages that were replaced while in flight. */
     private final LongHashSet superseded;
@@ -64,7 +67,7 @@ public final class BacklogIndex implements EntryObserver {
     private boolean isRebuilding;
     /** Whether entries may have been in the queue for longer than a duty cycle without being scanned. */
     private boolean isBehind;
-    /** Messages up to this number may have become due unobserved, and were not read. */
+    /** Messages up to this number were not read, and may have become due unobserved. */
     private long lastUnreadNumber;
 
     private boolean wasCandidate;
@@ -72,24 +75,24 @@ public final class BacklogIndex implements EntryObserver {
 
     /** What the index needs from the rest of the broker. */
     public interface Source {
-        /** A message of a queue; valid until the journal is used again. */
+        /** Reads a queued message. The result is valid until the journal is used again. */
         EncodedMessage read(EntryChunk chunk, int index);
 
-        /** The arrival time of a message that has just become ready, having waited for this time. */
+        /** The arrival time of a message that has just become ready after being delayed until this time. */
         long arrivalOnRelease(long dueMs);
 
-        /** The arrival time of a message that is due, by its headers; 0 if its number tells it. */
+        /** The arrival time of a due message according to its headers; 0 if it follows from the message number. */
         long arrivalByHeaders(EncodedMessage message);
     }
 
     /**
-     * Becomes the observer of a queue.
+     * Creates an index and makes it the queue's observer.
      *
      * @param rules null for a wildcard subscription, whose topics have their own
-     * @param isKeyed whether any of its messages may be replaced
+     * @param isKeyed whether any message may be replaced by a newer last value
      */
     BacklogIndex(Backlogs registry, MessageQueue queue, BacklogRules rules, boolean isKeyed) {
-        // What cannot be read from the queue carries over.
+        // Carry over the state that cannot be rebuilt from the queue.
         BacklogIndex former = of(queue);
         this.arrivalsUs = former == null ? new Long2LongHashMap(NONE) : former.arrivalsUs;
         this.superseded = former == null ? new LongHashSet() : former.superseded;
@@ -117,7 +120,7 @@ public final class BacklogIndex implements EntryObserver {
         return (BacklogIndex) ObservedQueue.observerOf(queue);
     }
 
-    /** Counts it against the heap budget, with the keys that it may yet find. */
+    /** Counts the index against the heap budget, including keys that unscanned messages may add. */
     void count(HeapBudget.Tally tally) {
         long rowCount = queue.messageCount() + byNumber.size() + arrivalsUs.size();
         tally.add(HeapSizes.DESTINATION
@@ -144,7 +147,7 @@ public final class BacklogIndex implements EntryObserver {
         return isPending;
     }
 
-    /** Whether it has yet to scan messages that the queue had before it was made. */
+    /** Whether messages that predate this index have yet to be scanned. */
     boolean isRebuilding() {
         return isRebuilding;
     }
@@ -154,7 +157,7 @@ public final class BacklogIndex implements EntryObserver {
         return !isRebuilding && !(isPending && (isKeyed || whole == null));
     }
 
-    /** Whether it knows of replaced messages that are still in the queue. */
+    /** Whether replaced messages are known to be still in the queue. */
     boolean hasReplaced() {
         return !superseded.isEmpty() || !replaced.isEmpty();
     }
@@ -169,13 +172,13 @@ public final class BacklogIndex implements EntryObserver {
         return whole == null ? byTopic.get(destination) : whole;
     }
 
-    /** How many messages of a destination the queue has at most. */
+    /** An upper bound of the number of a destination's messages in the queue. */
     long messageCount(String destination) {
         Backlog backlog = backlog(destination);
         return whole != null ? queue.messageCount() : unscannedCount + (backlog == null ? 0 : backlog.messageCount());
     }
 
-    /** How many bytes these have at most. */
+    /** An upper bound of their total size. */
     long byteCount(String destination) {
         Backlog backlog = backlog(destination);
         return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
@@ -262,11 +265,12 @@ public final class BacklogIndex implements EntryObserver {
     }
 
     /**
-     * Takes in new messages and those that have become due, and has the replaced ones removed.
+     * Indexes new and newly due messages, and has the replaced ones removed.
      *
      * @param limit how many entries to scan
-     * @param onReplaced must remove the message unless it is in flight; then it is called again if the message comes back
-     * @return how many entries it has scanned
+     * @param onReplaced must remove the message unless it is in flight; it is then called again if the message is
+     *     requeued
+     * @return how many entries were scanned
      */
     public int catchUp(int limit, EntryVisitor onReplaced) {
         while (!due.isEmpty()) {
@@ -340,7 +344,7 @@ public final class BacklogIndex implements EntryObserver {
         return backlog;
     }
 
-    /** A message that is due joins the order of its backlog, and replaces or is replaced. */
+    /** Adds a due message to its backlog's arrival order and last-value table. */
     private void admit(Backlog backlog, EntryChunk chunk, int index, EncodedMessage message) {
         long number = chunk.number(index);
         backlog.offer(chunk, index);
@@ -355,8 +359,9 @@ public final class BacklogIndex implements EntryObserver {
     }
 
     /**
-     * Corrects the arrival time of a message that became due before the index was made; whether it had to. A scan that needs no
-     * keys or topics leaves this until the message is the oldest, so that a restart does not read all of a deep queue.
+     * Corrects the arrival time of a message that became due before the index was created, and returns whether it
+     * changed. A scan that needs no keys or topics defers this until the message is the oldest, so that a restart does
+     * not read all of a deep queue.
      */
     public boolean correctArrival(EntryChunk chunk, int index) {
         long number = chunk.number(index);

@@ -11,14 +11,14 @@ import java.util.Queue;
 import java.util.function.BiFunction;
 
 /**
- * Gives a {@link BacklogIndex} to each queue whose settings need one, and lists those that have work. Other queues pay nothing.
- * Event loop only.
+ * Creates a {@link BacklogIndex} for each queue whose settings need one, and lists the indexes that have work. Other
+ * queues have no overhead. Event loop only.
  */
 public final class Backlogs {
     private final Policies policies;
     private final Queue<BacklogIndex> toCatchUp = new ArrayDeque<>();
     private final Queue<Backlog> toTrim = new ArrayDeque<>();
-    /** Null during recovery and on a follower, which remove nothing of their own accord. */
+    /** Null during recovery and on a follower, where messages are removed only by replaying the journal. */
     private BacklogIndex.Source source;
 
     Backlogs(Policies policies) {
@@ -26,9 +26,9 @@ public final class Backlogs {
     }
 
     /**
-     * Recovery is over: indexes the queues that exist, and from now on follows new queues and changes of properties.
+     * After recovery, indexes the existing queues and starts tracking new queues and property changes.
      *
-     * @param queuesOf by the name of a destination and whether it is a queue, the queues that get its messages
+     * @param queuesOf maps a destination's name, and whether it is a queue, to the queues that receive its messages
      */
     public void begin(
             Iterable<MessageQueue> queues,
@@ -50,7 +50,7 @@ public final class Backlogs {
                 policies.properties(name, isTopic).lastValueKey());
     }
 
-    /** The properties of a destination whose messages the queue gets have changed. */
+    /** Called when the properties of a destination that feeds this queue have changed. */
     private void update(MessageQueue queue, QueueName changed) {
         if (changed.isTopic() && NamePattern.isPattern(changed.destination())) {
             return;
@@ -63,7 +63,7 @@ public final class Backlogs {
         }
     }
 
-    /** Gives a queue a new index, or none if it needs none. */
+    /** Rebuilds a queue's index, or removes it if none is needed. */
     public void index(MessageQueue queue) {
         QueueName name = queue.fullName();
         if (source == null || name.destination().startsWith(Protocol.TEMPORARY_PREFIX)) {
@@ -95,19 +95,19 @@ public final class Backlogs {
         toCatchUp.add(index);
     }
 
-    /** Has the limits of a backlog checked at the end of the duty cycle. */
+    /** Schedules a check of the backlog's limits for the end of the duty cycle. */
     public void awaitTrim(Backlog backlog) {
         if (backlog.awaitTrim()) {
             toTrim.add(backlog);
         }
     }
 
-    /** The indexes that are {@linkplain BacklogIndex#isPending pending}, for the caller to take from. */
+    /** The {@linkplain BacklogIndex#isPending pending} indexes. The caller drains this queue. */
     public Queue<BacklogIndex> toCatchUp() {
         return toCatchUp;
     }
 
-    /** The backlogs that may be over their limits, for the caller to take from; it calls {@link Backlog#endTrim}. */
+    /** The backlogs that may exceed their limits. The caller drains this queue and calls {@link Backlog#endTrim}. */
     public Queue<Backlog> toTrim() {
         return toTrim;
     }

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Where a destination's dead letters go, and which queues keep theirs. See "Settings of dead-letter queues" in the manual. */
 public final class DeadLetterRoutes {
-    /** Stands for the names of temporary destinations, none of which is used again. */
+    /** Replaces the names of temporary destinations, which are never reused. */
     private static final String TEMPORARY = "temporary";
 
     /** A longer chain of limits counts as a cycle: patterns can generate new names without end. */

@@ -8,12 +8,12 @@ import io.epona.broker.queue.QueueName;
 
 /** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */
 public final class DestinationCensus {
-    /** A subscription in the lists of a topic, which it may have joined by a wildcard. */
+    /** Size of a subscription's entries in a topic's lists, which it may have joined through a wildcard. */
     private static final int MEMBERSHIP = 24;
 
     private DestinationCensus() {}
 
-    /** Temporary destinations and non-durable subscriptions count as clients', their backlogs do not. */
+    /** Temporary destinations and non-durable subscriptions are charged as client state; their backlogs are not. */
     public static void count(Destinations destinations, Tally tally) {
         for (MessageQueue queue : destinations.queues()) {
             tally.add(HeapSizes.ofDestination(queue.name()));

@@ -5,7 +5,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;
 
-/** Which names queues, topics and subscriptions may have. */
+/** Validates the names of queues, topics and subscriptions. */
 public final class DestinationName {
     private DestinationName() {}
 

@@ -23,10 +23,10 @@ final class DestinationRecords implements Recorded {
     private final Int2ObjectHashMap<MessageQueue> queuesByNumber;
     private final Topics topics;
     private final Map<SubscriptionKey, DurableSubscription> subscriptions;
-    /** Where the journal last says that a queue, topic or subscription exists, by its number. */
+    /** The position of the latest creation record of each queue, topic and subscription, by number. */
     private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
 
-    /** Records to be written again, since the journal has them only before {@link #repeatedBefore}, where it will be cut. */
+    /** Records to rewrite because they lie before {@link #repeatedBefore}, where the journal will be truncated. */
     private final Queue<Consumer<EffectWriter>> repetitions = new ArrayDeque<>();
 
     private long repeatedBefore;
@@ -69,7 +69,7 @@ final class DestinationRecords implements Recorded {
         recordedAt.put(subscription.queue().number(), to.lastPosition());
     }
 
-    /** Properties are written behind the record that says that their destination exists: recovery must know it first. */
+    /** Properties are written after their destination's creation record, which recovery must read first. */
     private void writeProperties(int number, String name, boolean isTopic, EffectWriter to) {
         DestinationProperties properties = policies.properties(name, isTopic);
         if (!properties.isEmpty()) {
@@ -90,7 +90,7 @@ final class DestinationRecords implements Recorded {
                 Selectors.text(terms.selector())));
     }
 
-    /** Records of all queues, topics and subscriptions; a topic comes before its subscriptions. */
+    /** The records of all queues, topics and subscriptions. A topic precedes its subscriptions. */
     @Override
     public List<Consumer<EffectWriter>> statements() {
         List<Consumer<EffectWriter>> statements = new ArrayList<>();
@@ -108,11 +108,11 @@ final class DestinationRecords implements Recorded {
         return statements;
     }
 
-    /** Subscriptions are written behind their topics: recovery, which reads from the position on, must know those first. */
+    /** Subscriptions are written after their topics, which recovery from this position must read first. */
     @Override
     public boolean recordAgain(long position, EffectWriter to, int limit) {
         if (position != repeatedBefore) {
-            // The list is made once. There may be very many, and each step would look at nearly all of them.
+            // Build the list once: there may be very many destinations, and each step would scan nearly all.
             repeatedBefore = position;
             repetitions.clear();
             listRepetitions(position);
@@ -125,12 +125,12 @@ final class DestinationRecords implements Recorded {
 
     @Override
     public long recordedLength() {
-        // Roughly: a name, and what is around it.
+        // An estimate: a name plus the record overhead.
         return 64L * recordedAt.size();
     }
 
     private void listRepetitions(long position) {
-        // Where all are recorded lies together, while thousands of queues do not.
+        // Scan the position table, which is contiguous in memory, and not thousands of queue objects.
         recordedAt.forEachLong((number, recordedPosition) -> {
             MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
             if (queue != null && !queue.fullName().isTopic()) {
@@ -140,7 +140,7 @@ final class DestinationRecords implements Recorded {
         topics.all().stream()
                 .filter(topic -> recordedAt.get(topic.number()) < position)
                 .forEach(topic -> repeat(topic.number(), to -> record(topic, to)));
-        // Subscriptions are listed when their topics have been written: there may be new ones by then.
+        // List the subscriptions only after the topics are written: there may be new ones by then.
         repetitions.add(to -> listSubscriptions(position));
     }
 
@@ -154,7 +154,7 @@ final class DestinationRecords implements Recorded {
         }
     }
 
-    /** A record is not written again if what it creates is deleted before its turn comes. */
+    /** A record is not rewritten if its destination or subscription is deleted in the meantime. */
     private void repeat(int number, Consumer<EffectWriter> statement) {
         repetitions.add(to -> {
             if (recordedAt.containsKey(number)) {

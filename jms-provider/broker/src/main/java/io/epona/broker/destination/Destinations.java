@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The queues, topics and durable subscriptions that exist. They are created on first use, unless that is turned off. */
+/**
+ * The registry of queues, topics and durable subscriptions: looks them up, creates and deletes them. Destinations are
+ * created on first use unless auto-creation is disabled. Event loop only.
+ */
 public final class Destinations {
     private static final int NO_NUMBER = 0;
 
@@ -37,7 +40,7 @@ public final class Destinations {
 
     private int lastNumber = NO_NUMBER;
 
-    /** @param isAutoCreated whether a queue or topic that is used and does not exist is created */
+    /** @param isAutoCreated whether a missing queue or topic is created on first use */
     public Destinations(
             EffectWriter effects,
             Consumer<MessageQueue> onWork,
@@ -89,7 +92,7 @@ public final class Destinations {
         }
         Topic topic = topics.get(name);
         if (topic == null) {
-            // Patterns match topics that exist, so they need not be created themselves.
+            // A wildcard only matches existing topics, so subscribing to it needs no creation check.
             DestinationName.check(name);
             if (!NamePattern.isPattern(name)) {
                 checkCreation(name, false, requester);
@@ -99,7 +102,7 @@ public final class Destinations {
         return topic;
     }
 
-    /** The topic of this name, which is created if there is none, whatever the settings say. */
+    /** Returns the topic, creating it if necessary even if auto-creation is disabled. */
     public Topic createTopic(String name) throws RefusedException {
         Topic topic = topics.get(name);
         if (topic == null) {
@@ -110,13 +113,13 @@ public final class Destinations {
         return topic;
     }
 
-    /** The queue for dead letters, which is created if it is missing, even where other queues are not. */
+    /** Returns the dead-letter queue, creating it if necessary even if auto-creation is disabled. */
     public MessageQueue deadLetterQueue(String name) throws RefusedException {
         DeadLetterRoutes.checkName(name);
         return createQueue(name);
     }
 
-    /** The queue of this name, which is created if there is none, whatever the settings say. */
+    /** Returns the queue, creating it if necessary even if auto-creation is disabled. */
     public MessageQueue createQueue(String name) throws RefusedException {
         MessageQueue queue = queues.get(name);
         if (queue == null) {
@@ -133,7 +136,7 @@ public final class Destinations {
             String kind = isQueue ? "queue" : "topic";
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "there is no such " + kind + ", and none is created on use: " + kind + "=" + name
+                    "no such " + kind + ", and auto-creation is disabled: " + kind + "=" + name
                             + " setting=destinations.autoCreate");
         }
         requester.checkCreation(name, isQueue);
@@ -147,7 +150,7 @@ public final class Destinations {
         if (target == null) {
             if (!isQueue && NamePattern.isPattern(name)) {
                 throw new RefusedException(
-                        ErrorCode.INVALID_DESTINATION, "a pattern of topics can be subscribed to only: topic=" + name);
+                        ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + name);
             }
             target = isQueue ? targets.of(queue(name, requester)) : targets.of(topic(name, requester));
         }
@@ -201,8 +204,8 @@ public final class Destinations {
     }
 
     /**
-     * Recovery has read properties. Those of a destination that it does not know yet are skipped, as reclaim has copied
-     * both: 1. The record that creates the destination follows. 2. Its properties follow that.
+     * Restores a destination's properties. Those of a destination that is not known yet are skipped: compaction has
+     * copied its creation record to a later position, followed by its properties.
      */
     public void restoreProperties(int number, DestinationProperties properties) {
         MessageQueue queue = queuesByNumber.get(number);
@@ -218,7 +221,7 @@ public final class Destinations {
         return lastNumber;
     }
 
-    /** New queues, topics and subscriptions get numbers greater than this one. */
+    /** Ensures that new queues, topics and subscriptions get greater numbers than this one. */
     public void resumeAfter(int number) {
         lastNumber = Math.max(lastNumber, number);
     }
@@ -235,12 +238,12 @@ public final class Destinations {
         subscription.topic().remove(subscription.queue());
     }
 
-    /** A queue that the journal does not know, for a temporary destination or a subscription that is not durable. */
+    /** Creates a queue that is not journaled, for a temporary destination or a non-durable subscription. */
     public MessageQueue newVolatileQueue(QueueName name) {
         return newQueue(NO_NUMBER, name);
     }
 
-    /** Restores a queue, or notes where the journal has its record again. */
+    /** Restores a queue or, if it is already known, updates the position of its creation record. */
     public MessageQueue restoreQueue(int number, String name, long position) {
         note(number, position);
         MessageQueue known = queuesByNumber.get(number);
@@ -292,14 +295,14 @@ public final class Destinations {
                 .ifPresent(this::forgetSubscription);
     }
 
-    /** A queue exists no longer; it must not have consumers, and what refers to its messages must be released. */
+    /** Deletes a queue. It must have no consumers, and all references to its messages must have been released. */
     public void deleteQueue(MessageQueue queue) {
         assert queue.consumerCount() == 0 : "queue has consumers";
         forgetQueue(queue);
         effects.destinationDeleted(queue.number());
     }
 
-    /** A topic exists no longer; it must not have subscriptions. */
+    /** Deletes a topic, which must have no subscriptions. */
     public void deleteTopic(Topic topic) {
         assert topics.ownSubscriptions(topic).isEmpty() : "topic has subscriptions";
         forgetTopic(topic);
@@ -342,7 +345,7 @@ public final class Destinations {
         return topics.all();
     }
 
-    /** The subscriptions to a topic, without those to patterns that it matches. */
+    /** The topic's direct subscriptions, without matching wildcard subscriptions. */
     public List<MessageQueue> ownSubscriptions(Topic topic) {
         return topics.ownSubscriptions(topic);
     }
@@ -361,7 +364,7 @@ public final class Destinations {
         return topics.get(name);
     }
 
-    /** The queue with this number, null if there is none any more. */
+    /** The queue with this number, or null if it has been deleted. */
     public MessageQueue queueByNumber(int number) {
         return queuesByNumber.get(number);
     }
@@ -375,7 +378,7 @@ public final class Destinations {
         return queuesByNumber.values();
     }
 
-    /** A copy of {@link #durableQueues}, which does not change with them. */
+    /** A snapshot of {@link #durableQueues}. */
     public List<MessageQueue> durableQueuesNow() {
         return List.copyOf(queuesByNumber.values());
     }

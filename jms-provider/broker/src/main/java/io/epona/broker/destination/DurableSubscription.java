@@ -2,13 +2,13 @@ package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
 
-/** A subscription that outlives its consumers. */
+/** A durable topic subscription: its identity, its definition, and the queue of its messages. */
 public record DurableSubscription(SubscriptionKey key, Terms terms, MessageQueue queue) {
     public Topic topic() {
         return terms.topic();
     }
 
-    /** Which messages of its topic it gets. Local are all connections with its client id: it outlives them. */
+    /** The subscription outlives connections, so {@code noLocal} excludes all connections with its client id. */
     Admission admission() {
         return new Admission(
                 terms.selector(),

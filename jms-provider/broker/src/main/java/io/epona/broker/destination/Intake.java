@@ -10,11 +10,11 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * What keeps messages out of a queue or topic: its senders are paused, or it has limits. Most destinations have none of that, and
- * no intake. Event loop only.
+ * Blocks or rejects sends to a queue or topic that is paused or has reached a limit. Most destinations have no limits
+ * and are not paused, so they have no gate. Event loop only.
  */
 public final class Intake {
-    /** This near to a limit, what is sent without waiting for an answer could exceed it. */
+    /** Within this distance of a limit, sends that do not wait for a response could exceed it. */
     private static final long NEAR_MESSAGES = 1_000;
 
     private static final long NEAR_BYTES = 4 * 1024 * 1024;
@@ -24,7 +24,7 @@ public final class Intake {
     private final DestinationLimits limits;
     private final DestinationProperties properties;
     private final Queue<Runnable> waiting = new ArrayDeque<>(1);
-    /** Sends and commits that wait only until it is known whether they have to be refused. */
+    /** Sends and commits that wait only until it is known whether they must be rejected. */
     private final Queue<Runnable> undecided = new ArrayDeque<>(1);
 
     private boolean isOver;
@@ -37,9 +37,9 @@ public final class Intake {
     }
 
     /**
-     * The first one that is closed among those of the destinations of a transaction; null for none.
+     * The first closed gate among a transaction's destinations, or null.
      *
-     * @param isConsumed whether the transaction also takes messages from a queue: it makes room there, and need not wait for it
+     * @param isConsumed whether the transaction also consumes from a queue. It then frees room there and need not wait
      */
     public static Intake closedOf(Iterable<Target> targets, Predicate<MessageQueue> isConsumed) {
         for (Target target : targets) {
@@ -57,7 +57,7 @@ public final class Intake {
         return limits;
     }
 
-    /** Whether it takes messages now. */
+    /** Whether the destination accepts messages now. */
     public boolean isOpen() {
         return isOver || !isPaused() && fullQueue() == null;
     }
@@ -66,7 +66,7 @@ public final class Intake {
         return properties.isPausedForSenders();
     }
 
-    /** Whether a sender that finds it closed is refused at once, and need not wait. */
+    /** Whether sends to the closed destination are rejected at once instead of blocked. */
     public boolean isRefusing() {
         if (isPaused() || limits.atLimit() != AtLimit.REFUSE) {
             return false;
@@ -76,7 +76,7 @@ public final class Intake {
         return index == null || index.isExact();
     }
 
-    /** The first queue that has reached a limit or, while its index catches up, may have; null if there is none. */
+    /** The first queue that has reached a limit, or may have while its index catches up; null if there is none. */
     public MessageQueue fullQueue() {
         List<MessageQueue> queues = target.queues();
         for (int i = 0; i < queues.size() && limits.isAny() && !limits.isForOldest(); i++) {
@@ -87,7 +87,7 @@ public final class Intake {
         return null;
     }
 
-    /** Which limit a queue has reached, or is nearer to than this; null for none. */
+    /** Describes the limit that a queue has reached or is within this distance of; null if there is none. */
     private String limitOf(MessageQueue queue, long nearMessages, long nearBytes) {
         if (limits.maxMessages() > 0 && messageCount(queue) + nearMessages >= limits.maxMessages()) {
             return "maxMessages=" + limits.maxMessages();
@@ -117,7 +117,7 @@ public final class Intake {
                 || backlog != null && backlog.findOldest() && backlog.isOldestTooOld(targets.nowMs());
     }
 
-    /** Whether senders should wait for the outcome of each message, since the next one may be kept out. */
+    /** Whether producers should send synchronously, because the next message may be blocked or rejected. */
     public boolean wantsCare() {
         if (isPaused()) {
             return true;
@@ -131,7 +131,7 @@ public final class Intake {
         return false;
     }
 
-    /** Why it is closed, and what to do. */
+    /** Describes why the gate is closed, and the remedy. */
     public String describe() {
         if (isPaused()) {
             return "senders are paused: destination=" + target.uri() + " reason=\"" + properties.pauseReason()
@@ -144,13 +144,13 @@ public final class Intake {
         return "destination is full: destination=" + target.uri() + reached;
     }
 
-    /** Has something tried once it may succeed; that finds out by itself whether it has to wait again. */
+    /** Retries an attempt once the gate opens. The attempt must check for itself whether to wait again. */
     public void await(Runnable attempt) {
         waiting.add(attempt);
         targets.onAwaited(this);
     }
 
-    /** As {@link #await}, for an attempt that is also repeated once it is certain to be refused. */
+    /** Like {@link #await}, but also retries the attempt once it is certain to be rejected. */
     public void awaitDecision(Runnable attempt) {
         (limits.atLimit() == AtLimit.REFUSE && !isPaused() ? undecided : waiting).add(attempt);
         targets.onAwaited(this);
@@ -165,7 +165,7 @@ public final class Intake {
         return waiting.size() + undecided.size();
     }
 
-    /** Lets those who wait try again, in their order, as long as it is open; whether there were any. */
+    /** Retries the waiting attempts in order while the gate is open. Returns whether there were any. */
     boolean release() {
         boolean isAny = false;
         while (!undecided.isEmpty() && (isOpen() || isRefusing())) {
@@ -179,7 +179,7 @@ public final class Intake {
         return isAny;
     }
 
-    /** Another one has taken its place, or the destination is gone. */
+    /** Opens the gate for good, because it was replaced or the destination was deleted. */
     void end() {
         isOver = true;
         if (waitingCount() > 0) {

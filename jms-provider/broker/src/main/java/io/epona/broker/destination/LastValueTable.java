@@ -15,7 +15,7 @@ final class LastValueTable {
     /** No message has this number. */
     static final long NONE = 0;
 
-    /** So many keys without a message are tolerated in any case. */
+    /** This many keys without a message are always tolerated. */
     private static final int SPARE_KEYS = 64;
 
     private static final int MAX_KEY_LENGTH = 64;
@@ -29,7 +29,7 @@ final class LastValueTable {
         property = new PropertyReader(propertyName);
     }
 
-    /** Enters a message; the number of the one that is replaced, which may be this one, or {@link #NONE}. */
+    /** Records a message. Returns the number of the replaced message, which may be this one, or {@link #NONE}. */
     long offer(EncodedMessage message, long arrivalUs, long number) {
         String key = property.valueOf(message);
         if (key == null) {
@@ -44,14 +44,14 @@ final class LastValueTable {
         return former == null || former.number() == number ? NONE : former.number();
     }
 
-    /** Forgets the keys whose messages have left, if they are the majority. */
+    /** Drops the keys whose messages have been removed, if they are the majority. */
     void shrink(ObservedQueue entries, long messageCount) {
         if (byKey.size() > 2 * messageCount + SPARE_KEYS) {
             byKey.values().removeIf(newest -> !entries.find(newest.number()));
         }
     }
 
-    /** A long key is replaced by its digest, which is longer than any key that is kept: each takes a bounded amount of heap. */
+    /** Bounds the heap per key: a long key is replaced by its digest, which is longer than any key that is kept. */
     private static String bounded(String key) {
         if (key.length() <= MAX_KEY_LENGTH) {
             return key;

@@ -17,14 +17,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The policies of destinations: those of the settings by name, and over them what a destination was given for itself. */
+/**
+ * Resolves the effective policies of destinations: the configured rules that match a name, overridden by the
+ * destination's own properties.
+ */
 public final class Policies {
     private final DestinationSettings settings;
     private final Map<QueueName, Own> owns = new HashMap<>();
-    /** Queues for what destinations with properties give up; null if it has to be found out again. */
+    /** Dead-letter and expiry queues of the destinations that have properties; null if it must be recomputed. */
     private Set<String> finalQueues;
 
-    /** For what the log is kept; null if it has to be found out again. */
+    /** The configured retention policies; null if they must be recomputed. */
     private List<Retention> retentions;
 
     /** For each indexed property, how many rules and destinations declare it. */
@@ -33,10 +36,10 @@ public final class Policies {
     /** The keys of {@link #indexCounts}; null if they have changed. */
     private List<String> indexedProperties;
 
-    /** How many settings say of which messages it is remembered who got them. */
+    /** How many rules and destinations configure delivery tracing. */
     private int traceCount;
 
-    /** How many destinations give nothing away for the time being. */
+    /** How many destinations have delivery paused. */
     private int withholdingCount;
 
     private Consumer<QueueName> onChange = name -> {};
@@ -55,7 +58,7 @@ public final class Policies {
         return settings;
     }
 
-    /** From now on tells a listener of each destination whose properties were set, or dropped with it. */
+    /** Sets the listener that is notified when a destination's properties are set or removed. */
     void onChange(Consumer<QueueName> listener) {
         onChange = listener;
     }
@@ -64,13 +67,13 @@ public final class Policies {
         return isTopic ? QueueName.ofTopic(name) : QueueName.ofQueue(name);
     }
 
-    /** What a destination was given for itself. */
+    /** The properties set on the destination itself. */
     public DestinationProperties properties(String name, boolean isTopic) {
         Own own = owns.get(key(name, isTopic));
         return own == null ? DestinationProperties.NONE : own.properties();
     }
 
-    /** How much a destination keeps. */
+    /** The destination's effective limits. */
     public DestinationLimits limits(String name, boolean isTopic) {
         return properties(name, isTopic).over(settings.limits(name));
     }
@@ -83,7 +86,7 @@ public final class Policies {
                 .filter(name -> !NamePattern.isPattern(name) && pattern.matches(name));
     }
 
-    /** Whether a topic that matches a pattern may have limits, be it one that does not exist yet. */
+    /** Whether any topic that matches a pattern may have limits, including topics that do not exist yet. */
     boolean mayHaveLimits(NamePattern pattern) {
         return topicsWithProperties(pattern).anyMatch(name -> limits(name, true).isAny())
                 || settings.rules().stream()
@@ -91,12 +94,12 @@ public final class Policies {
                                 rule -> rule.limits().isAny() && rule.pattern().overlaps(pattern.text()));
     }
 
-    /** How long the log keeps messages of a destination that nobody needs any more. */
+    /** How long the journal retains a destination's consumed messages. */
     Retention retention(String name, boolean isTopic) {
         return properties(name, isTopic).over(settings.retention(name));
     }
 
-    /** All retentions that are set, each once; the same list as long as none has changed. */
+    /** The distinct configured retention policies. Returns the same list until one changes. */
     public List<Retention> retentions() {
         if (retentions == null) {
             retentions = Stream.concat(
@@ -109,10 +112,7 @@ public final class Policies {
         return retentions;
     }
 
-    /**
-     * The properties by which messages are found, of all destinations, in the order of their names; the same list as long as it
-     * has not changed.
-     */
+    /** The sorted names of the indexed properties of all destinations. Returns the same list until it changes. */
     public List<String> indexedProperties() {
         if (indexedProperties == null) {
             indexedProperties = List.copyOf(indexCounts.keySet());
@@ -130,7 +130,7 @@ public final class Policies {
         }
     }
 
-    /** Of which messages of a queue it is remembered who got them; that of a subscription is its topic's. */
+    /** The delivery tracing mode of a queue. A subscription uses its topic's. */
     public Tracking.Trace trace(QueueName queue) {
         if (traceCount == 0) {
             return Tracking.DEFAULT.trace();
@@ -139,12 +139,12 @@ public final class Policies {
         return own == null ? settings.tracking(queue.destination()).trace() : own.trace();
     }
 
-    /** Whether messages may be refused, or kept waiting, because of their destination. */
+    /** Whether any destination may block or reject sends. */
     public boolean mayRefuse() {
         return settings.rules().stream().anyMatch(rule -> rule.limits().isAny()) || !owns.isEmpty();
     }
 
-    /** Whether a queue hands out nothing: it is paused, or its subscription's topic is. */
+    /** Whether delivery is paused for a queue, or for a subscription's topic. */
     public boolean isWithholding(QueueName queue) {
         return withholdingCount > 0
                 && properties(queue.destination(), queue.isTopic()).isPausedForReceivers();
@@ -171,13 +171,13 @@ public final class Policies {
         onChange.accept(key(name, isTopic));
     }
 
-    /** The policy of a queue; that of a subscription is its topic's. */
+    /** The delivery policy of a queue. A subscription uses its topic's. */
     public DeliveryPolicy policy(QueueName queue) {
         Own own = owns.isEmpty() ? null : owns.get(key(queue.destination(), queue.isTopic()));
         return own == null ? settings.policy(queue.destination()) : own.policy();
     }
 
-    /** Whether messages are given up to this queue. */
+    /** Whether this is a dead-letter or expiry queue of any destination. */
     public boolean isForDeadLetters(String queue) {
         if (finalQueues == null) {
             finalQueues = new HashSet<>();

@@ -2,24 +2,24 @@ package io.epona.broker.destination;
 
 import io.epona.broker.agent.RefusedException;
 
-/** On whose behalf destinations are used. Event loop only. */
+/** Authorizes the use of destinations on behalf of a client or the broker. Event loop only. */
 public interface Requester {
-    /** The broker itself, which may do everything. */
+    /** The broker itself, which has all permissions. */
     Requester BROKER = new Requester() {
         @Override
         public void checkSend(String name, boolean isQueue) {
-            // What it sends it was given by a client that was checked.
+            // The client that submitted the message was already authorized.
         }
 
         @Override
         public void checkCreation(String name, boolean isQueue) {
-            // It creates again what was deleted meanwhile.
+            // The broker recreates destinations that were deleted in the meantime.
         }
     };
 
-    /** Refuses who may not send there. */
+    /** Rejects the request unless sending to this destination is permitted. */
     void checkSend(String name, boolean isQueue) throws RefusedException;
 
-    /** What is used does not exist and is created next: refuses who may not do that. */
+    /** Rejects the request unless auto-creating this destination is permitted. */
     void checkCreation(String name, boolean isQueue) throws RefusedException;
 }

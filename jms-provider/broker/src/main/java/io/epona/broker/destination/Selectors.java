@@ -7,16 +7,16 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;
 
-/** Parses what clients and the journal give as selectors. */
+/** Parses the selector text received from clients or read from the journal. */
 public final class Selectors {
     private Selectors() {}
 
-    /** @return null for the empty text, which selects everything */
+    /** @return null for an empty text, which selects all messages */
     public static Selector parse(String text) throws RefusedException {
         if (text.isEmpty()) {
             return null;
         }
-        // What was malformed in the frame has become longer.
+        // Malformed UTF-8 in the frame has grown during decoding.
         int length = text.getBytes(StandardCharsets.UTF_8).length;
         if (length > Protocol.MAX_SELECTOR_LENGTH) {
             throw new RefusedException(
@@ -31,7 +31,7 @@ public final class Selectors {
     }
 
     /**
-     * Parses the selector of a subscription that was accepted once.
+     * Parses the selector of a recovered subscription.
      *
      * @throws IllegalStateException if this version does not accept it
      */

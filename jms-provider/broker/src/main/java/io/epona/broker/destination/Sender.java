@@ -3,8 +3,8 @@ package io.epona.broker.destination;
 import io.epona.broker.store.ConnectionId;
 
 /**
- * Who sends: one connection of a client. It is compared as an object, since a client that was given up may come again with the
- * same id, as another one.
+ * The client connection that sends a message. Compared by identity, because an abandoned client may reconnect with the
+ * same id and then counts as a different sender.
  */
 public final class Sender {
     private final ConnectionId id;

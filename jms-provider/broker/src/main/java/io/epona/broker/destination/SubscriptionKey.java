@@ -1,9 +1,9 @@
 package io.epona.broker.destination;
 
 /**
- * What identifies a subscription that has a name.
+ * Identifies a named subscription.
  *
- * @param clientId of the connections that use it; a shared one need not have one: then it is empty
+ * @param clientId the client id of its connections; may be empty for a shared subscription
  */
 public record SubscriptionKey(String clientId, String name) {
     /** For errors. */

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** A queue or topic, as producers see it. They keep it after it was deleted, so it says whether it is gone. */
+/** A queue or topic as the target of sends. Producers cache it, so it records whether it has been deleted. */
 public final class Target {
-    /** Has no queue, so what is sent there is dropped. */
+    /** A target without queues, which discards all messages. */
     public static final Target NOWHERE = new Target(0, "", true, List.of(), Map.of(), null);
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -23,7 +23,7 @@ public final class Target {
     private final boolean isQueue;
     private List<MessageQueue> queues;
     private final Map<MessageQueue, Admission> admissions;
-    /** Null if it is of a queue. */
+    /** Null for a queue. */
     private final Topic topic;
 
     private boolean isGone;
@@ -51,19 +51,19 @@ public final class Target {
         return new Target(queue.number(), queue.name(), true, List.of(queue), Map.of(), null);
     }
 
-    /** Of a topic those of its subscriptions at the time get a message that are to have it. */
+    /** A topic's messages go to the matching subscriptions that exist at the time of the send. */
     static Target of(Topic topic) {
         return new Target(topic.number(), topic.name(), false, topic.subscriptions(), topic.admissions(), topic);
     }
 
-    /** Messages have been sent to it. Queues count what comes by themselves. */
+    /** Counts messages sent to a topic. Queues count their own. */
     public void onPublished(long count) {
         if (topic != null) {
             topic.onPublished(count);
         }
     }
 
-    /** What keeps messages out of it, null for nothing. */
+    /** The gate that may block or reject sends, or null. */
     public Intake intake() {
         return intake;
     }
@@ -72,7 +72,7 @@ public final class Target {
         intake = newIntake;
     }
 
-    /** Whether the log keeps its messages, also those that no queue has. */
+    /** Whether the journal retains its messages, even those that are in no queue. */
     public boolean isRetained() {
         return isRetained;
     }
@@ -81,7 +81,7 @@ public final class Target {
         isRetained = isNowRetained;
     }
 
-    /** The number of the queue or topic, 0 if it does not outlive the broker. */
+    /** The number of the queue or topic; 0 if it does not survive a restart. */
     public int number() {
         return number;
     }
@@ -95,12 +95,12 @@ public final class Target {
         return text;
     }
 
-    /** Whether this is its name, in UTF-8. */
+    /** Whether these UTF-8 bytes are its name. */
     public boolean hasName(DirectBuffer buffer, int offset, int length) {
         if (length != name.length) {
             return false;
         }
-        // Names of many queues mostly differ at their ends.
+        // Compare from the end, where the names of many similar queues differ.
         int at = length;
         for (; at >= Long.BYTES; at -= Long.BYTES) {
             long part = (long) LONGS.get(name, at - Long.BYTES);
@@ -118,35 +118,35 @@ public final class Target {
         return isQueue;
     }
 
-    /** Whether nothing can be sent to it any more. */
+    /** Whether the destination has been deleted. */
     public boolean isGone() {
         return isGone;
     }
 
     /**
-     * Has whoever still knows it look up its name again. It forgets its queues: subscriptions to patterns outlive a topic,
-     * which would never hear of their deletion.
+     * Marks the target as deleted, so that producers look up its name again. It drops its queues: wildcard
+     * subscriptions outlive a topic, and a deleted topic would not be notified of their deletion.
      */
     public void retire() {
         isGone = true;
         queues = List.of();
     }
 
-    /** All queues, whichever messages they get. */
+    /** All queues, regardless of selectors. */
     public List<MessageQueue> queues() {
         return queues;
     }
 
-    /** Whether a queue does not get all messages. */
+    /** Whether any of the queues filters messages. */
     public boolean isSelective() {
         return !admissions.isEmpty();
     }
 
     /**
-     * The queues that get a message.
+     * The queues that accept a message.
      *
      * @param sender null if the broker itself sends it
-     * @param room for the result
+     * @param room a scratch list for the result
      */
     public List<MessageQueue> selected(StoredMessage message, Sender sender, List<MessageQueue> room) {
         if (admissions.isEmpty()) {

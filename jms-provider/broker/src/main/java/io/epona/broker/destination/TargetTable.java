@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Targets by their names in UTF-8, as messages bring them: of thousands of queues each message finds its own without a text
- * being made, and looks at few places in memory. Event loop only.
+ * An open-addressing hash table of targets, keyed by UTF-8 name. A message finds its queue among thousands without
+ * allocating a string, and with few cache misses. Event loop only.
  */
 final class TargetTable {
     /** A power of two. */
@@ -18,18 +18,18 @@ final class TargetTable {
     private static final long LONG_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final NioBuffer view = new NioBuffer();
-    /** What the name in each place comes to, {@link #FREE} if there is none. */
+    /** The hash of the name in each slot, or {@link #FREE}. */
     private int[] hashes = new int[INITIAL_CAPACITY];
 
     private Target[] targets = new Target[INITIAL_CAPACITY];
     private int count;
 
-    /** The places to which messages come soon. */
+    /** The slots that upcoming messages are expected to look up. */
     private final int[] expected = new int[Prefetch.LIMIT];
 
     private int expectedCount;
     private final Prefetch prefetch = new Prefetch();
-    /** Without it the compiler would leave out what is read. */
+    /** Keeps the JIT compiler from eliminating the reads. */
     private int fetched;
 
     /** Null if there is none. */
@@ -38,13 +38,13 @@ final class TargetTable {
         return find(view, 0, name.length);
     }
 
-    /** Whether no other one has the place that belongs to this name. */
+    /** Whether no other name occupies this name's home slot. */
     boolean isAtFirst(byte[] name) {
         view.wrap(name);
         return place(view, 0, name.length) == first(hash(view, 0, name.length));
     }
 
-    /** As {@link #find(byte[])}, with a name that lies in a buffer. */
+    /** Like {@link #find(byte[])}, for a name in a buffer. */
     Target find(DirectBuffer buffer, int offset, int length) {
         return targets[place(buffer, offset, length)];
     }
@@ -62,7 +62,7 @@ final class TargetTable {
         }
     }
 
-    /** See {@link Targets#fetch}. What does not lie at its first place is left out. */
+    /** See {@link Targets#fetch}. Targets that are not in their home slot are not prefetched. */
     void fetch() {
         int sum = 0;
         for (int i = 0; i < expectedCount; i++) {
@@ -83,7 +83,7 @@ final class TargetTable {
         prefetch.beforeAdding(queues);
     }
 
-    /** Where a name is or would be. */
+    /** The slot that holds a name, or the free slot where it belongs. */
     private int place(DirectBuffer buffer, int offset, int length) {
         int hash = hash(buffer, offset, length);
         int at = first(hash);
@@ -93,7 +93,7 @@ final class TargetTable {
         return at;
     }
 
-    /** Eight bytes at a time, the last of them once more if they are no multiple of that. */
+    /** Hashes eight bytes at a time. The last word overlaps if the length is not a multiple of eight. */
     private static int hash(DirectBuffer buffer, int offset, int length) {
         int end = offset + length;
         long hash = length;
@@ -124,14 +124,14 @@ final class TargetTable {
         return at + 1 & targets.length - 1;
     }
 
-    /** Adds one whose name is not there. */
+    /** Adds a target whose name is not in the table. */
     void add(Target target) {
         if (2 * (count + 1) > targets.length) {
             grow();
         }
         view.wrap(target.name());
         int at = place(view, 0, target.name().length);
-        assert hashes[at] == FREE : "name is there";
+        assert hashes[at] == FREE : "duplicate name";
         hashes[at] = hash(view, 0, target.name().length);
         targets[at] = target;
         count++;
@@ -158,7 +158,7 @@ final class TargetTable {
         targets[at] = target;
     }
 
-    /** Takes one out; null if there is none. */
+    /** Removes and returns a target, or null if there is none. */
     Target remove(byte[] name) {
         view.wrap(name);
         int at = place(view, 0, name.length);
@@ -166,7 +166,7 @@ final class TargetTable {
         if (removed != null) {
             free(at);
             count--;
-            // Those behind it may have had to give way to it.
+            // Reinsert the following entries, which may have been displaced by the removed one.
             for (int each = next(at); hashes[each] != FREE; each = next(each)) {
                 int hash = hashes[each];
                 Target target = targets[each];

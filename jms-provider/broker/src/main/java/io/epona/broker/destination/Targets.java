@@ -10,7 +10,9 @@ import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
-/** Queues and topics as producers see them, as far as somebody has sent there, and who waits at them. Event loop only. */
+/**
+ * The send targets of the queues and topics that have been sent to, and the producers blocked on them. Event loop only.
+ */
 public final class Targets {
     private static final int MANY = 1_000;
 
@@ -29,7 +31,7 @@ public final class Targets {
         this.routes = new DeadLetterRoutes(policies);
     }
 
-    /** What the queues hold of each destination that has limits or a last-value key. */
+    /** The backlogs of the destinations that have limits or a last-value key. */
     public Backlogs backlogs() {
         return backlogs;
     }
@@ -38,27 +40,27 @@ public final class Targets {
         return clock.time();
     }
 
-    /** Null if nobody has sent there. */
+    /** Returns null if nothing has been sent to the destination. */
     Target find(String name, boolean isQueue) {
         return (isQueue ? queues : topics).find(name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** As {@link #find(String, boolean)}, by a name as messages have it. */
+    /** Like {@link #find(String, boolean)}, for a name as encoded in a message. */
     public Target find(DirectBuffer buffer, int offset, int length, boolean isQueue) {
         return (isQueue ? queues : topics).find(buffer, offset, length);
     }
 
-    /** Whether there are so many queues that those of the next messages are hardly in the processor's caches. */
+    /** Whether there are so many queues that the next ones are unlikely to be in the CPU cache. */
     public boolean areMany() {
         return queues.count() >= MANY;
     }
 
-    /** A message comes soon, most likely for the queue with this name; to be followed by {@link #fetch}. */
+    /** Announces a message that is probably for the queue with this name. {@link #fetch} follows. */
     public void expect(DirectBuffer buffer, int offset, int length) {
         queues.expect(buffer, offset, length);
     }
 
-    /** Fetches what is needed to take in the messages that are expected, and expects no more. */
+    /** Prefetches the queues of the announced messages into the CPU cache, and clears the announcements. */
     public void fetch() {
         queues.fetch();
     }
@@ -68,24 +70,24 @@ public final class Targets {
         return known == null ? add(queues, Target.of(queue)) : known;
     }
 
-    /** @param topic which is no pattern: nothing is sent to these */
+    /** @param topic must not be a wildcard, to which nothing can be sent */
     public Target of(Topic topic) {
         Target known = find(topic.name(), false);
         return known == null ? add(topics, Target.of(topic)) : known;
     }
 
-    /** The queue for messages of a destination that are given up, empty for none. */
+    /** The name of a destination's dead-letter queue, or empty. */
     public String deadLetterQueueOf(String name, boolean isQueue) {
         QueueName full = isQueue ? QueueName.ofQueue(name) : QueueName.ofTopic(name);
         return routes.deadLetterQueue(full);
     }
 
-    /** Whether the log keeps messages of a topic that nobody needs any more. */
+    /** Whether the journal retains a topic's consumed messages. */
     public boolean isRetained(Topic topic) {
         return of(topic).isRetained();
     }
 
-    /** Whether a topic has a limit by age. */
+    /** Whether a topic has an age limit. */
     public boolean limitsAge(Topic topic) {
         return policies.limits(topic.name(), true).maxAgeMs() > 0;
     }
@@ -96,12 +98,12 @@ public final class Targets {
         return target;
     }
 
-    /** Whether messages may be refused, or kept waiting, because of their destination. */
+    /** Whether any destination may block or reject sends. */
     public boolean mayRefuse() {
         return policies.mayRefuse();
     }
 
-    /** Applies what is set for a destination now. */
+    /** Applies the destination's current limits, retention and pause state. */
     void restrict(Target target) {
         DestinationLimits limits = policies.limits(target.nameText(), !target.isQueue());
         DestinationProperties properties = policies.properties(target.nameText(), !target.isQueue());
@@ -114,7 +116,7 @@ public final class Targets {
         }
     }
 
-    /** The queue or topic is gone. */
+    /** Retires the target of a deleted queue or topic. */
     void remove(String name, boolean isQueue) {
         Target target = (isQueue ? queues : topics).remove(name.getBytes(StandardCharsets.UTF_8));
         if (target != null) {
@@ -129,7 +131,7 @@ public final class Targets {
         awaited.add(intake);
     }
 
-    /** Lets senders go on who waited for room, or for the end of a pause; whether there were any. */
+    /** Resumes producers that were blocked by a limit or a pause. Returns whether there were any. */
     public boolean release() {
         if (awaited.isEmpty()) {
             return false;
@@ -144,7 +146,7 @@ public final class Targets {
         return isAny;
     }
 
-    /** How many senders wait. */
+    /** The number of blocked producers. */
     public int waitingCount() {
         return awaited.stream().mapToInt(Intake::waitingCount).sum();
     }

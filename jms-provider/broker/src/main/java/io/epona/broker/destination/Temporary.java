@@ -3,7 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.queue.MessageQueue;
 import java.util.List;
 
-/** A queue or topic that ends with the connection that has made it. */
+/** A temporary queue or topic, which is deleted when the connection that created it closes. */
 public final class Temporary {
     private final String name;
     private final MessageQueue queue;
@@ -11,7 +11,6 @@ public final class Temporary {
     private final Target target;
     private Sender owner;
 
-    /** A queue. */
     Temporary(MessageQueue queue) {
         this.name = queue.name();
         this.queue = queue;
@@ -19,7 +18,6 @@ public final class Temporary {
         this.target = Target.of(queue);
     }
 
-    /** A topic. */
     Temporary(Topic topic) {
         this.name = topic.name();
         this.queue = null;
@@ -53,7 +51,7 @@ public final class Temporary {
         return isQueue() ? List.of(queue) : topic.subscriptions();
     }
 
-    /** The connection that has made it, null as long as that has not come back after a restart. */
+    /** The connection that created it; null until that connection has resumed after a restart. */
     Sender owner() {
         return owner;
     }

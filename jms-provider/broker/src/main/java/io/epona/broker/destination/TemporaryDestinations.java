@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The temporary queues and topics that there are. Their clients give them names that begin with
- * {@link Protocol#TEMPORARY_PREFIX}, which no other destination may have, and make them again, under the same names, when
- * the broker was started again. Until those clients are back, what others send to such a name is kept for them.
+ * The registry of temporary queues and topics. Clients name them with the reserved {@link Protocol#TEMPORARY_PREFIX},
+ * and recreate them under the same names after a broker restart. Until those clients have reconnected, messages sent to
+ * such names are kept for them.
  */
 public final class TemporaryDestinations {
-    /** How many may be used before their clients are back. */
+    /** How many destinations may be created before their owners have reconnected. */
     private static final int ORPHAN_LIMIT = 10_000;
 
     private static final int NO_NUMBER = 0;
@@ -28,7 +28,7 @@ public final class TemporaryDestinations {
     private final Map<String, Temporary> queues = new HashMap<>();
     private final Map<String, Temporary> topics = new HashMap<>();
     private final List<Temporary> orphans = new ArrayList<>();
-    /** Names of temporary destinations that have ended while owners are awaited, so that they are not made again. */
+    /** Names deleted while owners are awaited, so that a send does not recreate them. */
     private final Set<String> ended = new HashSet<>();
 
     private boolean isAwaitingOwners;
@@ -41,12 +41,12 @@ public final class TemporaryDestinations {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 
-    /** The broker was started: clients may come back that had some. */
+    /** Called at startup, when the owners of temporary destinations may still reconnect. */
     public void awaitOwners() {
         isAwaitingOwners = true;
     }
 
-    /** Owners that are not back will not come; returns what nobody owns, and forgets it. */
+    /** Stops waiting for owners. Removes and returns the destinations that have none. */
     public List<Temporary> endAwait() {
         isAwaitingOwners = false;
         ended.clear();
@@ -69,12 +69,12 @@ public final class TemporaryDestinations {
         topics.values().forEach(visitor);
     }
 
-    /** The one of this name, null if there is none. */
+    /** The destination of this name, or null. */
     public Temporary find(String name, boolean isQueue) {
         return mapFor(isQueue).get(name);
     }
 
-    /** The one of this name, to be sent to. */
+    /** Resolves the destination of a send, creating it while its owner may still reconnect. */
     public Temporary require(String name, boolean isQueue) throws RefusedException {
         Temporary known = find(name, isQueue);
         if (known == null && isAwaitingOwners && orphans.size() < ORPHAN_LIMIT && !ended.contains(name)) {
@@ -83,24 +83,24 @@ public final class TemporaryDestinations {
         }
         if (known == null) {
             throw new RefusedException(
-                    ErrorCode.INVALID_DESTINATION, "temporary destination is gone: " + describe(name, isQueue));
+                    ErrorCode.INVALID_DESTINATION, "temporary destination does not exist: " + describe(name, isQueue));
         }
         return known;
     }
 
-    /** Refuses everyone else than its owner; other destinations have none. */
+    /** Rejects any client but the owner of a temporary destination. Other destinations have no owner. */
     public void checkOwner(Sender client, String name, boolean isQueue) throws RefusedException {
         if (isTemporary(name)) {
             Temporary known = find(name, isQueue);
             if (known == null || known.owner() != client) {
-                String problem = known == null ? "is gone: " : "belongs to another connection: ";
+                String problem = known == null ? "does not exist: " : "belongs to another connection: ";
                 throw new RefusedException(
                         ErrorCode.INVALID_DESTINATION, "temporary destination " + problem + describe(name, isQueue));
             }
         }
     }
 
-    /** Makes one, or gives it back to its owner. */
+    /** Creates a temporary destination, or returns it to its reconnected owner. */
     public Temporary create(Sender owner, String name, boolean isQueue) throws RefusedException {
         if (!isTemporary(name)) {
             throw new RefusedException(
@@ -113,7 +113,7 @@ public final class TemporaryDestinations {
             known = add(name, isQueue);
         } else if (known.owner() != null && known.owner() != owner) {
             throw new RefusedException(
-                    ErrorCode.INVALID_DESTINATION, "name is another connection's: " + describe(name, isQueue));
+                    ErrorCode.INVALID_DESTINATION, "temporary destination belongs to another connection: " + describe(name, isQueue));
         }
         known.setOwner(owner);
         return known;
@@ -125,7 +125,7 @@ public final class TemporaryDestinations {
         return added;
     }
 
-    /** Forgets a temporary destination that has ended. */
+    /** Removes a deleted temporary destination. */
     public void remove(Temporary temporary) {
         mapFor(temporary.isQueue()).remove(temporary.name(), temporary);
         if (isAwaitingOwners) {
@@ -137,7 +137,7 @@ public final class TemporaryDestinations {
         return (isQueue ? "queue=" : "topic=") + name;
     }
 
-    /** Shows the temporary queues, and the subscriptions to temporary topics. */
+    /** Visits the temporary queues, and the subscriptions to temporary topics. */
     public void forEachQueue(Consumer<MessageQueue> visitor) {
         queues.values().forEach(temporary -> temporary.queues().forEach(visitor));
         topics.values().forEach(temporary -> temporary.queues().forEach(visitor));

@@ -3,11 +3,11 @@ package io.epona.broker.destination;
 import io.epona.broker.selector.Selector;
 
 /**
- * What a subscription is made for. Opening it with other terms makes it another one.
+ * The topic, selector and options of a subscription. Opening it with different ones makes it a different subscription.
  *
- * @param selector null if it gets all messages
+ * @param selector null for all messages
  * @param isShared whether it may have several consumers
- * @param isNoLocal whether it does not get what its own connection, or its own client id, sends
+ * @param isNoLocal whether it excludes messages from its own connection or client id
  */
 public record Terms(Topic topic, Selector selector, boolean isShared, boolean isNoLocal) {
     public boolean isSame(String topicName, String selectorText, boolean hasNoLocal) {

@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A topic: a name with subscriptions, some of which get some of the messages only. If the name is a pattern, nothing is sent
- * to it: its subscriptions are those of all topics that match, too, so that sending costs nothing for patterns that do not.
+ * A topic and its subscriptions. A topic with a wildcard name cannot be sent to. Its subscriptions are added to every
+ * matching topic, so a send pays nothing for wildcards that do not match.
  */
 public final class Topic {
-    /** The record of a message names all durable subscriptions that get it, and has room for a few more. */
+    /** A message record lists all durable subscriptions that receive it, and has room for slightly more than this. */
     static final int MAX_SUBSCRIPTIONS = 60_000;
 
     private final int number;
     private final String name;
-    /** Null if the name stands for itself. */
+    /** Null unless the name is a wildcard pattern. */
     private final NamePattern pattern;
 
     private final List<MessageQueue> subscriptions = new ArrayList<>();
-    /** Those to this name itself, and not to patterns. */
+    /** Direct subscriptions, without wildcard subscriptions. */
     private final List<MessageQueue> own = new ArrayList<>(1);
 
     private final Map<MessageQueue, Admission> admissions = new IdentityHashMap<>();
-    /** The topics that match, of a pattern; none of a plain name. */
+    /** The topics that this wildcard matches; empty for a plain topic. */
     private final List<Topic> matching = new ArrayList<>();
 
     private long publishedCount;
@@ -48,12 +48,12 @@ public final class Topic {
         return pattern != null;
     }
 
-    /** Whether this is a pattern that stands for a name. */
+    /** Whether this is a wildcard that matches the name. */
     boolean matches(String other) {
         return pattern != null && pattern.matches(other);
     }
 
-    /** Lets the subscriptions to this pattern be those of another topic, too, if that matches. */
+    /** Adds this wildcard's subscriptions to another topic if it matches. */
     void spreadTo(Topic other) {
         if (matches(other.name)) {
             matching.add(other);
@@ -62,7 +62,7 @@ public final class Topic {
         }
     }
 
-    /** Another topic is gone. */
+    /** Called when another topic is deleted. */
     void leave(Topic other) {
         matching.remove(other);
     }
@@ -81,9 +81,9 @@ public final class Topic {
     }
 
     /**
-     * Keeps messages from a subscription until {@link #admit}.
+     * Stops routing messages to a subscription until {@link #admit}.
      *
-     * @return which ones it is to get then
+     * @return the filter to restore then
      */
     public Admission withhold(MessageQueue subscription) {
         Admission admission = admissions.getOrDefault(subscription, Admission.ALL);
@@ -91,7 +91,7 @@ public final class Topic {
         return admission;
     }
 
-    /** From now on a subscription gets messages as they come. */
+    /** Resumes routing live messages to a subscription. */
     public void admit(MessageQueue subscription, Admission admission) {
         admissions.remove(subscription);
         if (!admission.isAll()) {
@@ -110,12 +110,12 @@ public final class Topic {
         admissions.remove(subscription);
     }
 
-    /** Whether this pattern and another one may stand for the same name. */
+    /** Whether this wildcard and another may match the same name. */
     boolean overlaps(Topic other) {
         return pattern.overlaps(other.name);
     }
 
-    /** Whether it or, if it is a pattern, a topic that it stands for has as many durable subscriptions as it may. */
+    /** Whether this topic, or a topic that this wildcard matches, has the maximum number of durable subscriptions. */
     boolean isFull() {
         return subscriptions.size() >= MAX_SUBSCRIPTIONS
                         && subscriptions.stream()
@@ -125,7 +125,7 @@ public final class Topic {
                 || matching.stream().anyMatch(Topic::isFull);
     }
 
-    /** Those to this name itself, and not to patterns. */
+    /** Direct subscriptions, without wildcard subscriptions. */
     public List<MessageQueue> ownSubscriptions() {
         return own;
     }
@@ -134,12 +134,12 @@ public final class Topic {
         publishedCount += count;
     }
 
-    /** How many messages have been sent to it since the broker's start. */
+    /** The number of messages sent since the broker started. */
     public long publishedCount() {
         return publishedCount;
     }
 
-    /** All subscriptions that get messages of the topic, those to patterns included. */
+    /** All subscriptions that receive the topic's messages, including wildcard subscriptions. */
     public List<MessageQueue> subscriptions() {
         return subscriptions;
     }

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The topics that there are, and the patterns that have been subscribed to, which are topics of a kind. */
+/** The registry of topics, including the wildcard topics that have been subscribed to. */
 final class Topics {
     private final Map<String, Topic> byName = new HashMap<>();
     private final List<Topic> plain = new ArrayList<>();
@@ -35,7 +35,7 @@ final class Topics {
         }
     }
 
-    /** A topic is gone, which nobody has subscribed to; subscriptions to patterns that it matches stay. */
+    /** Removes a topic without direct subscriptions. Matching wildcard subscriptions remain. */
     void remove(Topic topic) {
         byName.remove(topic.name(), topic);
         plain.remove(topic);
@@ -43,7 +43,7 @@ final class Topics {
         patterns.forEach(pattern -> pattern.leave(topic));
     }
 
-    /** Rejects one durable subscription too many, also for a topic that is created later. */
+    /** Rejects a durable subscription that would exceed the limit, also for a topic that is created later. */
     void checkRoom(Topic topic) throws RefusedException {
         if (topic.isFull() || topic.isPattern() && arePatternsFull(topic)) {
             throw new RefusedException(
@@ -52,7 +52,7 @@ final class Topics {
         }
     }
 
-    /** A new topic gets the subscriptions of all patterns that match it, and nothing can be rejected then. */
+    /** A new topic inherits the subscriptions of all matching wildcards, and these cannot be rejected then. */
     private boolean arePatternsFull(Topic pattern) {
         int total = 0;
         for (Topic each : patterns) {
@@ -67,12 +67,12 @@ final class Topics {
                         >= Topic.MAX_SUBSCRIPTIONS;
     }
 
-    /** The subscriptions to a topic, without those to patterns that it matches. */
+    /** A copy of the topic's direct subscriptions, without matching wildcard subscriptions. */
     List<MessageQueue> ownSubscriptions(Topic topic) {
         return List.copyOf(topic.ownSubscriptions());
     }
 
-    /** The subscriptions that get what is sent to this name, whether there is a topic of the name or not. */
+    /** The subscriptions that receive messages sent to this name, whether or not the topic exists. */
     List<MessageQueue> subscriptions(String name) {
         Topic known = byName.get(name);
         if (known != null) {

@@ -1,4 +1,2 @@
-/**
- * Queues, topics, subscriptions and their policies: where messages can go, and which of them get one.
- */
+/** Queues, topics, subscriptions and their policies: routing, limits and last-value keys. */
 package io.epona.broker.destination;

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 
 /**
- * A message as its sender has encoded it: the fields of its fixed block, and where in the buffer its parts of variable
- * length lie. Looks at one message at a time, and allocates nothing for that. Not thread-safe.
+ * A flyweight over an encoded message: its fixed fields, and the offsets of its variable-length parts. Wraps one
+ * message at a time without allocating. Not thread-safe.
  */
 public final class EncodedMessage {
     private static final Part[] PARTS = Part.values();
@@ -29,7 +29,7 @@ public final class EncodedMessage {
     private boolean areSought;
     private boolean areFound;
 
-    /** A part of variable length, in the order of the encoding. */
+    /** A variable-length part, in encoding order. */
     public enum Part {
         DESTINATION(MessageDecoder.destinationHeaderLength()),
         MESSAGE_ID(MessageDecoder.messageIdHeaderLength()),
@@ -39,7 +39,7 @@ public final class EncodedMessage {
         PROPERTIES(MessageDecoder.propertiesHeaderLength()),
         BODY(MessageDecoder.bodyHeaderLength());
 
-        /** How many bytes in front of the part say its length. */
+        /** The size of the part's length prefix. */
         private final int prefixLength;
 
         Part(int prefixLength) {
@@ -48,9 +48,9 @@ public final class EncodedMessage {
     }
 
     /**
-     * Looks at a message that must be one.
+     * Wraps bytes that must be a message.
      *
-     * @throws IllegalStateException if it is none
+     * @throws IllegalStateException if they are not
      */
     public static EncodedMessage of(DirectBuffer buffer, int offset, int length) {
         EncodedMessage message = new EncodedMessage();
@@ -61,9 +61,9 @@ public final class EncodedMessage {
     }
 
     /**
-     * Looks at a message, as long as the buffer does not change.
+     * Wraps a message. The view is valid until the buffer changes.
      *
-     * @return false if it is no message
+     * @return false if the bytes are not a message
      */
     public boolean wrap(DirectBuffer newBuffer, int offset, int length) {
         buffer = newBuffer;
@@ -80,12 +80,12 @@ public final class EncodedMessage {
         return true;
     }
 
-    /** What {@link #wrap} has found instead of a message, for errors. */
+    /** Describes the header that {@link #wrap} found, for errors. */
     public String describe() {
         return "template=" + header.templateId() + " blockLength=" + header.blockLength();
     }
 
-    /** The value of a {@link DestinationKind}, perhaps of one that there is not. */
+    /** The raw {@link DestinationKind}, which may be invalid. */
     public int destinationKind() {
         return decoder.destinationKindRaw();
     }
@@ -95,67 +95,67 @@ public final class EncodedMessage {
         return destinationKind() == DestinationKind.QUEUE.value();
     }
 
-    /** The kind of the destination for replies, as {@link #destinationKind}. */
+    /** The raw kind of the reply-to destination, like {@link #destinationKind}. */
     public int replyToKind() {
         return decoder.replyToKindRaw();
     }
 
-    /** The value of a {@link BodyKind}, perhaps of one that there is not. */
+    /** The raw {@link BodyKind}, which may be invalid. */
     public int bodyKind() {
         return decoder.bodyKindRaw();
     }
 
-    /** Its priority, which is never higher than there are. */
+    /** The priority, capped at the highest valid one. */
     public int priority() {
         return Math.min(MessageQueue.PRIORITIES - 1, decoder.priority());
     }
 
-    /** Whether it says when it was sent. */
+    /** Whether the message has a send timestamp. */
     public boolean hasTimestamp() {
         return decoder.flags().hasTimestamp();
     }
 
-    /** When it was sent, 0 if it does not say that. */
+    /** The send time, or 0 if there is none. */
     public long timestampMs() {
         return hasTimestamp() ? decoder.timestampMs() : 0;
     }
 
-    /** When it expires, 0 for never. */
+    /** The expiration time, or 0 for never. */
     public long expirationMs() {
         return decoder.expirationMs();
     }
 
-    /** Its delivery time as JMS sees it, 0 for none; {@link #dueMs} is what the broker goes by. */
+    /** The JMS delivery time, or 0. The broker uses {@link #dueMs} instead. */
     public long deliveryTimeMs() {
         return decoder.deliveryTimeMs();
     }
 
-    /** Whether it is not to be delivered before its delivery time. */
+    /** Whether the message has a delivery delay. */
     public boolean isDelayed() {
         return decoder.flags().delayed();
     }
 
-    /** Until when it is not to be delivered, 0 if its sender wants no delay. */
+    /** The earliest delivery time, or 0 if there is no delivery delay. */
     public long dueMs() {
         return isDelayed() ? decoder.deliveryTimeMs() : 0;
     }
 
-    /** Whether its properties may name a group: clients of former versions do not say whether they do. */
+    /** Whether the properties may contain a group id. Older clients do not set the flag. */
     public boolean mayHaveGroup() {
         return decoder.flags().grouped() || header.version() < Protocol.GROUP_VERSION && length(Part.PROPERTIES) > 0;
     }
 
-    /** Whether its correlation id is bytes of another provider and no text. */
+    /** Whether the correlation id is a provider-specific byte array, not a string. */
     public boolean isCorrelationIdBytes() {
         return decoder.flags().correlationIdIsBytes();
     }
 
-    /** Whether its sender wants it to outlive the broker. */
+    /** Whether the delivery mode is persistent. */
     public boolean isPersistent() {
         return decoder.flags().persistent();
     }
 
-    /** The level that its confirmation is to wait for. */
+    /** The durability level that the message's confirmation must wait for. */
     public Durability level(Durability usualLevel) {
         if (decoder.flags().asksForFsync()) {
             return Durability.FSYNC;
@@ -166,8 +166,8 @@ public final class EncodedMessage {
     }
 
     /**
-     * Whether every part lies within the message. The broker passes on what it does not look into, and looks into some of it
-     * much later, when there is nobody left to refuse it to.
+     * Whether every part lies within the message. Checked on receipt, because the broker forwards some parts unparsed,
+     * and parses others much later, when the send can no longer be rejected.
      */
     public boolean isWhole() {
         if (!areSought) {
@@ -184,7 +184,7 @@ public final class EncodedMessage {
             if (prefixLength > end - at) {
                 return false;
             }
-            // A length beyond 2 GiB comes as a negative one.
+            // A length beyond 2 GiB is read as negative.
             int length = prefixLength == Short.BYTES
                     ? Short.toUnsignedInt(buffer.getShort(at, ByteOrder.LITTLE_ENDIAN))
                     : buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
@@ -199,7 +199,7 @@ public final class EncodedMessage {
         return true;
     }
 
-    /** The buffer that the offsets are in. */
+    /** The buffer that the offsets refer to. */
     public DirectBuffer buffer() {
         return buffer;
     }
@@ -219,9 +219,9 @@ public final class EncodedMessage {
     }
 
     /**
-     * Where in the buffer the content of a part begins.
+     * The buffer offset of a part's content.
      *
-     * @throws IndexOutOfBoundsException if the message is not whole
+     * @throws IndexOutOfBoundsException if the message is truncated
      */
     public int offset(Part part) {
         requireWhole();
@@ -236,11 +236,11 @@ public final class EncodedMessage {
 
     private void requireWhole() {
         if (!isWhole()) {
-            throw new IndexOutOfBoundsException("message ends early: " + describe());
+            throw new IndexOutOfBoundsException("message is truncated: " + describe());
         }
     }
 
-    /** Where in the buffer a part ends and the next one begins, with its length; throws as {@link #offset}. */
+    /** The offset at which a part ends and the next length prefix begins; throws as {@link #offset}. */
     public int end(Part part) {
         return offset(part) + length(part);
     }

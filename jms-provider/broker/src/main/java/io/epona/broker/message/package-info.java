@@ -1,5 +1,5 @@
 /**
- * What the broker reads of a message that a client has encoded. Entry type:
- * {@link io.epona.broker.message.EncodedMessage}. Knows nothing of where the message is kept.
+ * Decodes the message fields that the broker needs, independently of where the message is stored. Start at {@link
+ * io.epona.broker.message.EncodedMessage}.
  */
 package io.epona.broker.message;
