@@ -5,14 +5,16 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Due times by message number, in sorted blocks: a single request may reschedule millions, and no step may rehash them all. */
+/**
+ * Due times by message number, in sorted blocks: one request may reschedule millions, and no step may rehash them all.
+ */
 final class DueTimes {
     private static final int BLOCK_CAPACITY = 512;
 
-    /** By the lowest number that a block may hold. */
+    /** Keyed by the lowest number that a block may hold. */
     private final TreeMap<Long, Block> blocks = new TreeMap<>();
 
-    /** Messages in the order of their numbers. */
+    /** Due times sorted by message number. */
     static final class Block {
         private long[] numbers = new long[1];
         private long[] duesMs = new long[1];
@@ -83,13 +85,13 @@ final class DueTimes {
         int place = -index - 1;
         block.insert(place, number, dueMs);
         if (block.size == BLOCK_CAPACITY) {
-            // Numbers mostly ascend, and then leave full blocks behind.
+            // Numbers mostly ascend, so split at the insertion point to leave full blocks.
             Block upper = block.splitAt(Math.max(place, BLOCK_CAPACITY / 2));
             blocks.put(upper.numbers[0], upper);
         }
     }
 
-    /** Forgets the blocks without a higher number. */
+    /** Drops the blocks that have no higher number. */
     void forgetUpTo(long number) {
         blocks.headMap(number, true).values().removeIf(block -> block.lastNumber() <= number);
     }
@@ -98,7 +100,7 @@ final class DueTimes {
         return blocks.values();
     }
 
-    /** The blocks that may have numbers from one to another. */
+    /** The blocks that may have numbers in this inclusive range. */
     Collection<Block> blocks(long first, long last) {
         Long start = blocks.floorKey(first);
         return blocks.subMap(start == null ? first : start, true, last, true).values();

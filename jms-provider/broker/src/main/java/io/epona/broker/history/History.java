@@ -22,11 +22,11 @@ import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 
 /**
- * What happened to messages in the log after they were written, as far as a reader of history must know it in advance: they were
- * rescheduled or cancelled, their destination was deleted, or their large transaction was committed.
+ * Facts about journaled messages that a history reader must know in advance: they were rescheduled or cancelled, their
+ * destination was deleted, or their large transaction was committed.
  *
- * <p>Each fact is recorded after the messages that it is about, so it outlives them in the log. Compaction need not repeat it,
- * and it is forgotten when they are dropped. Event loop only.
+ * <p>Each fact is journaled after the messages that it concerns, so it outlives them. Compaction need not rewrite it,
+ * and it is dropped when they are. Event loop only.
  */
 public final class History implements Recorded {
     /** The due time of a message that was cancelled. */
@@ -38,7 +38,7 @@ public final class History implements Recorded {
     private final DueTimes dueTimes = new DueTimes();
     /** The last message number of each deleted destination. */
     private final Map<Name, Long> deletions = new HashMap<>();
-    /** By the numbers of their transactions, which say when these began. */
+    /** Keyed by transaction number, which gives the transaction's start time. */
     private final TreeMap<Long, Commit> commits = new TreeMap<>();
 
     private SegmentNumbers segments;
@@ -47,10 +47,10 @@ public final class History implements Recorded {
     private record Name(boolean isQueue, String text) {}
 
     /**
-     * A large transaction that was committed.
+     * A committed large transaction.
      *
-     * @param lastMessage the highest number of its messages; if the destinations are unknown, the one before the lowest
-     * @param destinations the numbers of those that it delivered to, ascending; null if an older release recorded it
+     * @param lastMessage its highest message number; if the destinations are unknown, the number before its lowest
+     * @param destinations the sorted numbers of its destinations; null if an older release recorded it
      */
     public record Commit(long lastMessage, int[] destinations) {
         /** Whether it may have messages of the destination with this number. */
@@ -60,8 +60,8 @@ public final class History implements Recorded {
     }
 
     /**
-     * @param lastNumber the highest message number that was taken
-     * @param isDurable whether there is a log on disk; without one there is no history
+     * @param lastNumber supplies the highest message number assigned so far
+     * @param isDurable whether there is a journal on disk; without one there is no history
      */
     public History(EffectWriter effects, LongSupplier lastNumber, boolean isDurable) {
         this.effects = effects;
@@ -79,9 +79,9 @@ public final class History implements Recorded {
     }
 
     /**
-     * Messages are due at another time, or {@link #CANCELLED}. The caller's next effect must end the group.
+     * Records a new due time, or {@link #CANCELLED}. The caller's next effect must end the record group.
      *
-     * @param numbers at most 65,534, of messages in the log
+     * @param numbers at most 65,534 numbers of journaled messages
      */
     public void onRescheduled(LongArrayList numbers, long dueMs) {
         if (isDurable && !numbers.isEmpty()) {
@@ -92,7 +92,10 @@ public final class History implements Recorded {
         }
     }
 
-    /** A destination is deleted, and no message of it has a higher number. The caller's next effect must end the group. */
+    /**
+     * Records a destination's deletion and its highest message number. The caller's next effect must end the record
+     * group.
+     */
     public void onDeleted(boolean isQueue, String name, long lastMessage) {
         if (isDurable) {
             deletions.put(new Name(isQueue, name), lastMessage);
@@ -100,7 +103,7 @@ public final class History implements Recorded {
         }
     }
 
-    /** A large transaction is committed, within the group that is open. */
+    /** Records the commit of a large transaction, within the open record group. */
     public void onCommitted(long transaction, long lastMessage, IntArrayList destinations) {
         if (isDurable) {
             Commit commit = commit(lastMessage, destinations);
@@ -114,7 +117,7 @@ public final class History implements Recorded {
                 lastMessage, Arrays.stream(destinations.toIntArray()).sorted().toArray());
     }
 
-    /** Recovery: a large transaction was committed. Journals before effects version 7 say no more than that. */
+    /** Restores a large transaction's commit. Journals before effects version 7 do not record its destinations. */
     public void restoreCommit(long transaction, long shift) {
         commits.putIfAbsent(transaction, new Commit(shift, null));
     }
@@ -134,7 +137,7 @@ public final class History implements Recorded {
         return commits.get(transaction);
     }
 
-    /** The log has every message of the destination with this number that has a higher number than the result. */
+    /** The message number after which the journal has every message of this destination. */
     public long completeAfter(int destination) {
         long dropped = segments.dropped();
         long last = dropped;
@@ -160,7 +163,7 @@ public final class History implements Recorded {
         return !commits.isEmpty();
     }
 
-    /** The highest message number that recovery has read here: new messages must have higher ones. */
+    /** The highest message number in the recovered facts. New messages must have higher numbers. */
     public long lastRecovered() {
         return lastRecovered;
     }

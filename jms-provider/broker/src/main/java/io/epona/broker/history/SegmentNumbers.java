@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maps segments to message numbers. Numbers ascend through the log, so the first record of a segment that names a new number bounds
- * all that came before it. No clock is involved: numbers may be ahead of it. Event loop only.
+ * Maps journal segments to message numbers. Numbers ascend through the journal, so the first record in a segment with a
+ * new number bounds all earlier ones. The clock is not used, because numbers may be ahead of it. Event loop only.
  */
 public final class SegmentNumbers {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentNumbers.class);
@@ -27,7 +27,7 @@ public final class SegmentNumbers {
 
     private final Journal journal;
     private final LongSupplier lastNumber;
-    /** The bounds that were looked up, by the base of their segments. */
+    /** Cached bounds, by segment base position. */
     private final TreeMap<Long, Long> bounds = new TreeMap<>();
 
     private final RecordView record = new RecordView();
@@ -39,19 +39,22 @@ public final class SegmentNumbers {
         this.lastNumber = lastNumber;
     }
 
-    /** A duty cycle ends. If it began a segment, records the last number, so that the bound is tight and found soon. */
+    /**
+     * Called at the end of a duty cycle. If it started a segment, journals the last number, so that the bound is tight
+     * and quick to find.
+     */
     public void markNewSegment(EffectWriter effects) {
         if (journal.appendPosition() <= markedEnd) {
             return;
         }
-        // In earlier versions, this effect says that segments were dropped.
+        // In earlier versions, this effect means that segments were dropped.
         if (markedEnd != UNKNOWN && effects.format().allows(HistoryEffects.VERSION)) {
             effects.need(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
         }
         markedEnd = endOf(segmentAt(journal.appendPosition()));
     }
 
-    /** No message that arrived before the segment with this position has a higher number. Blocks for a read, once a segment. */
+    /** An upper bound of the message numbers before the segment with this position. Blocks for one read per segment. */
     public long before(long position) {
         JournalSegment segment = segmentAt(position);
         Long known = segment.basePosition() == 0 ? Long.valueOf(0) : bounds.get(segment.basePosition());
@@ -71,12 +74,12 @@ public final class SegmentNumbers {
         return bound;
     }
 
-    /** No message that has left the log has a higher number. */
+    /** An upper bound of the message numbers that were dropped from the journal. */
     public long dropped() {
         return before(journal.oldestPosition());
     }
 
-    /** The start of the last segment before which no message has a higher number; the log's start if there is none. */
+    /** The start of the last segment that no higher-numbered message precedes, or the start of the journal. */
     public long startFor(long number) {
         long low = journal.oldestPosition();
         long high = segmentAt(journal.appendPosition()).basePosition();

@@ -1,2 +1,2 @@
-/** What the log's message records do not say about history: where it is complete, and what was cancelled or deleted since. */
+/** Metadata for reading message history: where it is complete, and what has since been cancelled or deleted. */
 package io.epona.broker.history;

@@ -15,9 +15,9 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the history of one queue or topic: exactly the committed, uncancelled messages that arrived since it was created, each
- * once and in order. Where the log cannot give that, it throws. Replays, seeks and subscriptions that catch up all read
- * through it. Event loop only.
+ * Reads the history of one queue or topic: exactly the committed, uncancelled messages that arrived since it was
+ * created, each once and in order. Throws if the journal cannot provide that. Replays, seeks and catch-up subscriptions
+ * all use it. Event loop only.
  */
 public final class HistoryReader {
     private final IndexedLog log;
@@ -29,10 +29,11 @@ public final class HistoryReader {
     private long dueMs;
 
     /**
-     * Begins with the first message that has a higher number, and reads what has been appended so far.
+     * Creates a reader of the messages that have been appended so far.
      *
-     * @param selector null for all
-     * @param after {@linkplain #requireComplete since which the history is complete}
+     * @param selector null for all messages
+     * @param after the message number after which to start; the history must be {@linkplain #requireComplete complete}
+     *     from there
      */
     public HistoryReader(IndexedLog log, History history, Target source, Selector selector, long after) {
         this.log = log;
@@ -46,18 +47,18 @@ public final class HistoryReader {
         return Math.max(after, history.deletedUpTo(source.isQueue(), source.nameText()));
     }
 
-    /** Rejects a start from which the log does not have all messages, and names the oldest time that would do. */
+    /** Rejects a start position from which the history is incomplete, and reports the oldest valid time. */
     public static void requireComplete(History history, Target source, long after) throws RefusedException {
         long complete = history.completeAfter(source.number());
         if (start(history, source, after) < complete) {
             throw new RefusedException(
                     ErrorCode.ILLEGAL_STATE,
-                    "messages of that time are gone: from=" + timeOf(after) + " oldest="
+                    "start time is before the retained history: from=" + timeOf(after) + " oldest="
                             + timeOf(complete + TimeUnit.MILLISECONDS.toMicros(1) - 1));
         }
     }
 
-    /** When the message with a number arrived. */
+    /** The arrival time of the message with this number. */
     static Instant timeOf(long number) {
         return Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(number));
     }
@@ -66,16 +67,16 @@ public final class HistoryReader {
         past = PastMessages.ofDestination(log, history, after, log.sought(selector), source.number());
     }
 
-    /** So many bytes of the log may be read from now on. Renews the pin. */
+    /** Sets how many journal bytes may be read next, and renews the pin. */
     public void refill(int length) {
         past.refill(length);
     }
 
     /**
-     * Goes on to the next message.
+     * Advances to the next message.
      *
-     * @param last none with a higher number is wanted
-     * @return false if this is at its end, or as much has been read as may be
+     * @param last the highest message number to return
+     * @return false at the end, or if the read budget is spent
      * @throws JournalFailedException if messages were dropped or cannot be read; the journal itself has not failed
      */
     public boolean next(long last) {
@@ -97,13 +98,13 @@ public final class HistoryReader {
                 && (selector == null || selector.matches(message.buffer(), message.offset(), message.length()));
     }
 
-    /** The message, until the next call or one of the journal. */
+    /** The current message, valid until this reader or the journal is next used. */
     public StoredMessage message() {
         MessageRecord message = past.message();
         return new StoredMessage(message.buffer(), message.offset(), message.length());
     }
 
-    /** Until when the message has to wait, 0 if it is due. */
+    /** The message's earliest delivery time, or 0 if it is due. */
     public long dueMs(long nowMs) {
         return dueMs > nowMs ? dueMs : 0;
     }
@@ -112,12 +113,12 @@ public final class HistoryReader {
         return encoded.priority();
     }
 
-    /** Where in the log the message is. */
+    /** The message's journal position. */
     long place() {
         return past.place();
     }
 
-    /** The number of the last message that was passed; after {@link #next} has found one, of that. */
+    /** The number of the last message scanned, which is the current one if {@link #next} returned true. */
     public long number() {
         return past.number();
     }
@@ -138,10 +139,10 @@ public final class HistoryReader {
     }
 
     /**
-     * After {@link #next} has failed, goes on with what lies behind the gap. Not needed after damage, which {@link #next} has
-     * passed already.
+     * After {@link #next} has failed, continues after the gap. Not needed after a corrupt record, which {@link #next}
+     * has already skipped.
      *
-     * @return false if nothing does
+     * @return false if nothing follows the gap
      */
     boolean skipGap() {
         long after = history.completeAfter(source.number());

@@ -15,54 +15,54 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One subscription that begins in the past. It reads the log in tasks of the loop so short that nobody notices, and gets nothing
- * by itself meanwhile. When a task comes to the end of what has been appended, nothing can come before the next task: from
- * then on the subscription gets what comes.
+ * A subscription that is catching up on its topic's history. It reads the journal in short event loop tasks, and
+ * receives no live messages meanwhile. When a task reaches the append position, no message can arrive before the next
+ * task, so the subscription switches to live messages without a gap.
  */
 final class Latecomer implements Throttle.Waiter {
-    /** How much of the log a task reads. */
+    /** How many journal bytes a task reads. */
     private static final int TASK_LENGTH = 288 * 1024;
 
-    /** The same while others are at work, who need processors for more than what the broker does for them... */
+    /** The smaller amount while other clients are active, which also need CPU outside the broker. */
     private static final int SHORT_TASK_LENGTH = 72 * 1024;
 
-    /** ...and get them after each such task... */
+    /** The pause after each task while other clients are active. */
     private static final long BREATHER_MS = 4;
 
-    /** ...unless they add so much to the log that its end would not come nearer: it reads this many times as much. */
+    /** The reader pauses only after reading this multiple of what others appended, so that it still catches up. */
     private static final int CATCH_UP_FACTOR = 2;
 
-    /** What it makes up for at once: it may have waited long for its client. */
+    /** Caps the arrears, because the subscription may have waited long for its client. */
     private static final int MAX_ARREARS = 4 * 1024 * 1024;
 
-    /** Others are at work if they have added something to the log within this time. */
+    /** Other clients count as active if they have appended to the journal within this time. */
     private static final long OTHERS_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long DISK_PAUSE_MS = 1;
 
-    /** How long to leave a disk alone that had no room. */
+    /** The retry delay when the disk or heap has no room. */
     private static final long ROOM_PAUSE_MS = 1_000;
 
     private final Latecomers owner;
     private final MessageQueue queue;
     private final Terms terms;
-    /** What it gets once it has caught up. */
+    /** The filter that applies once the subscription has caught up. */
     private final Admission admission;
 
     private final MessageRewriter rewriter = new MessageRewriter();
     private final List<Runnable> lookers = new ArrayList<>(1);
-    /** Whether its messages keep their numbers, by which they are as old as they are: not where a limit by age would evict them. */
+    /** Whether messages keep their numbers, and thus their age. They do not where an age limit would evict them. */
     private final boolean keepsNumbers;
 
     private final boolean isReferring;
 
     private HistoryReader past;
     private long pastEnd;
-    /** Up to where the log went at the end of the last task: it may add to the log itself. */
+    /** The append position at the end of the last task, which may itself have appended. */
     private long logEnd;
-    /** When others were last seen to have added something. */
+    /** When appends by other clients were last seen. */
     private long othersNs;
-    /** How much it has yet to read without a pause. */
+    /** How many bytes must still be read without a pause. */
     private long arrears;
 
     private int taskLength = TASK_LENGTH;
@@ -83,7 +83,7 @@ final class Latecomer implements Throttle.Waiter {
         this.logEnd = owner.log().journal().appendPosition();
     }
 
-    /** A catch-up that was begun with new numbers goes on with new ones. */
+    /** A catch-up that started with new message numbers continues with new ones. */
     private static boolean hasLaterMessage(MessageQueue queue, long number) {
         boolean[] isAny = {false};
         queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.number(chunk.size() - 1) > number);
@@ -118,7 +118,7 @@ final class Latecomer implements Throttle.Waiter {
         }
     }
 
-    /** A long history must not take the heap that producers need, and a consumer that keeps up is fed in any case. */
+    /** A long history must not take the heap that producers need, but a consumer that keeps up is always served. */
     private boolean tryChargeHeap() {
         HeapBudget heap = owner.throttle().heap();
         return (queue.messageCount() == 0 || !heap.isNear())
@@ -158,18 +158,18 @@ final class Latecomer implements Throttle.Waiter {
     private void goOn() {
         logEnd = owner.log().journal().appendPosition();
         arrears = Math.max(0, arrears - taskLength);
-        // One that makes copies leaves the disk to others instead.
+        // A subscription that copies messages yields to disk load instead.
         boolean isPausing = isReferring && arrears == 0 && owner.loop().nanoTime() - othersNs < OTHERS_NS;
         taskLength = isPausing ? SHORT_TASK_LENGTH : TASK_LENGTH;
         owner.loop().schedule(isPausing ? BREATHER_MS : 0, this::run);
     }
 
-    /** Up to this number the messages of the subscription are of the past, and do not say so themselves. */
+    /** Messages up to this number come from history, and are not marked as such in storage. */
     long pastEnd() {
         return pastEnd;
     }
 
-    /** From now on the subscription gets messages as they come. */
+    /** Switches the subscription to live messages. */
     void catchUp() {
         pastEnd = isReferring ? owner.state().publisher().lastNumber() : 0;
         terms.topic().admit(queue, admission);
@@ -179,7 +179,7 @@ final class Latecomer implements Throttle.Waiter {
     private void end() {
         past.close();
         owner.end(queue);
-        // Its subscription still asks where the past ended.
+        // Release the reader: this object stays reachable, because the subscription still queries the history's end.
         past = null;
         feed();
     }
@@ -190,7 +190,7 @@ final class Latecomer implements Throttle.Waiter {
         fed.forEach(Runnable::run);
     }
 
-    /** What a durable subscription gets in one task is one group of records with how far it is then. */
+    /** For a durable subscription, the copies of one task and its progress are one record group. */
     private void copySome() {
         EffectWriter effects = owner.state().effects();
         count = 0;
@@ -201,7 +201,7 @@ final class Latecomer implements Throttle.Waiter {
         try {
             effects.joinNext(this::copyAll);
         } finally {
-            // Also if the log is damaged behind what was copied, or nothing was: the pin has moved on.
+            // Also if nothing was copied, or the journal is corrupt after the copies: the pin has advanced.
             owner.note(Progress.CAUGHT_UP, queue, past.number());
         }
     }
@@ -214,8 +214,8 @@ final class Latecomer implements Throttle.Waiter {
     }
 
     /**
-     * A subscription that ends with the broker needs no copies: it refers to messages where they are. Those of the oldest segment
-     * are copied nevertheless, as reclaim may have passed them already and be about to drop it.
+     * A non-durable subscription refers to messages in place instead of copying them. Those in the oldest segment are
+     * still copied, because compaction may have passed them and be about to drop the segment.
      */
     private void store(StoredMessage found, long dueMs) {
         Publisher publisher = owner.state().publisher();

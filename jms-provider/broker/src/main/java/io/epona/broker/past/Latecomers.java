@@ -26,11 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Subscriptions that begin in the past, or {@linkplain Seek seek} there. Each gets copies of what the log has of its topic and, once it has caught up, what
- * comes: each message once, in the order in which all of them came.
+ * Runs the subscriptions that start in history or {@linkplain Seek seek} into it. Each receives its topic's retained
+ * messages and, once caught up, live ones: every message once, in arrival order.
  *
- * <p>How far a durable one is the journal knows as that of a producer, whose sequences are the numbers of the messages that it
- * has got. So after a crash or a take-over it goes on behind the last one. Event loop only.
+ * <p>A durable subscription's progress is journaled as that of a producer whose sequences are the message numbers
+ * received. After a crash or failover it continues after the last one. Event loop only.
  */
 public final class Latecomers {
     private static final Logger LOGGER = LoggerFactory.getLogger(Latecomers.class);
@@ -83,7 +83,7 @@ public final class Latecomers {
         return clock.time();
     }
 
-    /** The broker begins to serve: those go on that had not caught up, or were in a seek. */
+    /** Called when the broker starts serving. Resumes the unfinished catch-ups and seeks. */
     public void resume() {
         for (DurableSubscription subscription : List.copyOf(state.destinations().subscriptions())) {
             MessageQueue queue = subscription.queue();
@@ -119,9 +119,9 @@ public final class Latecomers {
     }
 
     /**
-     * Opens the history with which a subscription to a topic is to begin.
+     * Opens the history from which a new subscription starts.
      *
-     * @return null if it begins now
+     * @return null if it starts with live messages
      * @throws RefusedException as {@link #locate}
      */
     public HistoryReader find(Topic topic, Selector selector, long from) throws RefusedException {
@@ -129,10 +129,10 @@ public final class Latecomers {
     }
 
     /**
-     * Finds the message number behind which a subscription to a topic is to begin. Changes nothing.
+     * Finds the message number after which a subscription starts, without side effects.
      *
-     * @param from as {@link Beginning#position} has it
-     * @throws RefusedException if there is no such time, or its messages are gone
+     * @param from the start position, as encoded by {@link Beginning#position}
+     * @throws RefusedException if the time is invalid, or its messages are no longer retained
      */
     public long locate(Topic topic, long from) throws RefusedException {
         if (from == Beginning.NOW) {
@@ -140,9 +140,9 @@ public final class Latecomers {
         } else if (topic.isPattern()) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "a pattern of topics has no messages of the past, name a topic: topic=" + topic.name());
+                    "a wildcard topic has no history, subscribe to a single topic: topic=" + topic.name());
         } else if (!isDurable) {
-            throw refused("broker in memory keeps no messages of the past");
+            throw refused("an in-memory broker retains no history");
         }
         long now = TimeUnit.MILLISECONDS.toMicros(clock.time());
         long after = from < 0 ? Math.max(Beginning.OLDEST, now + from) : from;
@@ -150,7 +150,7 @@ public final class Latecomers {
             throw refused("time is not in the past: from=" + HistoryReader.timeOf(after) + " now="
                     + HistoryReader.timeOf(now));
         } else if (!state.destinations().targets().isRetained(topic)) {
-            throw refused("log keeps no messages of the topic: topic=" + topic.name()
+            throw refused("topic has no retention: topic=" + topic.name()
                     + " remedy=\"epona destinations set topic://" + topic.name() + " retentionMs=86400000\"");
         }
         Target target = state.destinations().targets().of(topic);
@@ -168,13 +168,13 @@ public final class Latecomers {
     /**
      * Creates a durable subscription.
      *
-     * @param past where it begins, null for now
+     * @param past the history to start with; null to start with live messages
      */
     public MessageQueue create(SubscriptionKey key, Terms terms, HistoryReader past) throws RefusedException {
         if (past == null) {
             return state.destinations().createSubscription(key, terms).queue();
         }
-        // After a crash it is there and knows where it begins, or it is not there.
+        // One record group: after a crash the subscription exists with its start position, or not at all.
         MessageQueue[] created = new MessageQueue[1];
         state.effects()
                 .joinNext(() -> created[0] =
@@ -184,7 +184,7 @@ public final class Latecomers {
         return created[0];
     }
 
-    /** Removes all messages of a durable subscription that nobody uses, also those that it had yet to get. */
+    /** Removes all messages of an inactive durable subscription, including history that it has yet to receive. */
     public void seekToEnd(DurableSubscription subscription) throws RefusedException {
         deliveries.discard(subscription.queue());
         state.effects().joinNext(() -> state.destinations().deleteSubscription(subscription));
@@ -192,16 +192,16 @@ public final class Latecomers {
     }
 
     /**
-     * Begins a {@link Seek} of a durable subscription that nobody uses, in place of any seek or catch-up in progress.
+     * Starts a {@link Seek} of an inactive durable subscription, replacing any seek or catch-up in progress.
      *
-     * @param after as {@link #locate} has found it
+     * @param after the result of {@link #locate}
      * @param mayGoForwards whether messages up to that number are skipped if the subscription has all later ones
-     * @param onDone gets why history is missing, or null, when the seek has ended or takes long
+     * @param onDone receives the reason for a gap in the history, or null, when the seek ends or takes long
      */
     public void seek(DurableSubscription subscription, long after, boolean mayGoForwards, Consumer<String> onDone) {
         MessageQueue queue = subscription.queue();
         HistoryReader reader = open(subscription.topic(), subscription.terms().selector(), after);
-        // One group: after a crash the former work goes on, or this seek does.
+        // One record group: after a crash either the previous operation continues, or this seek does.
         state.effects().joinNext(() -> {
             if (seeks.containsKey(queue)) {
                 seeks.get(queue).end();
@@ -218,7 +218,7 @@ public final class Latecomers {
         seek.whenDone(() -> onDone.accept(seek.gap()));
     }
 
-    /** Records how far a subscription is, which ends a group of effects. */
+    /** Journals a subscription's progress, which ends the record group. */
     void note(Progress progress, MessageQueue queue, long number) {
         state.effects().producerAdvanced(progress.producerOf(queue), number);
         state.producers()
@@ -232,9 +232,9 @@ public final class Latecomers {
     }
 
     /**
-     * A subscription without messages gets those of the past, and then others.
+     * Starts the catch-up of a subscription, which receives history and then live messages.
      *
-     * @return up to which number its messages are of the past and do not say so
+     * @return the number up to which its messages come from history without being marked as such
      */
     public LongSupplier follow(MessageQueue queue, Terms terms, HistoryReader past) {
         Latecomer latecomer = new Latecomer(this, queue, terms, past);
@@ -243,20 +243,19 @@ public final class Latecomers {
         return latecomer::pastEnd;
     }
 
-    /** It has caught up, or is gone. */
+    /** Called when a subscription has caught up or was deleted. */
     void end(MessageQueue queue) {
         all.remove(queue);
         forget(Progress.CAUGHT_UP, queue);
     }
 
-    /** Its seek has ended. */
     void endSeek(MessageQueue queue) {
         seeks.remove(queue);
         forget(Progress.SKIP_TO, queue);
         forget(Progress.MERGED, queue);
     }
 
-    /** Has something done once a queue has got something of the past, or all; at once if it waits for none of that. */
+    /** Runs a task once the queue has received some history or has caught up; at once if it awaits none. */
     public void whenFed(MessageQueue queue, Runnable task) {
         if (!all.isEmpty() && all.containsKey(queue)) {
             all.get(queue).whenFed(task);
@@ -267,8 +266,8 @@ public final class Latecomers {
         }
     }
 
-    /** What is missing in a subscription is written down, since nobody is there to be told. */
+    /** Logs a gap in a subscription's history, because no client may be there to notify. */
     static void logLoss(MessageQueue queue, String reason) {
-        LOGGER.error("subscription misses messages of the past: subscription={} reason={}", queue.name(), reason);
+        LOGGER.error("subscription has a gap in its history: subscription={} reason={}", queue.name(), reason);
     }
 }

@@ -19,24 +19,25 @@ import io.epona.journal.RecordView;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 
 /**
- * Reads the log for persistent messages that came after another one, whether anybody still has them or not, in the order of
- * their numbers. That is the order in which they came, and the same on all nodes of a cluster, unlike positions.
+ * Scans the journal for the persistent messages after a given number, consumed or not, in number order. That is arrival
+ * order and, unlike positions, the same on all nodes of a cluster.
  *
- * <p>Each message comes once: where it was added, and not where reclaim has copied it to, unless {@linkplain #includeCopies copies}
- * are wanted. Those of a large transaction lie before its commit in the log, among others, and come with the commit; without one
- * they do not. It pins the log that it has yet to read. Event loop only.
+ * <p>Each message is returned once, from its original record and not from a copy made by compaction, unless {@linkplain
+ * #includeCopies copies} are requested. The messages of a large transaction precede its commit record, interleaved with
+ * others, and are returned when the scan reaches the commit; without one they are skipped. The scanner pins the part of
+ * the journal that it has yet to read. Event loop only.
  */
 public final class PastMessages {
     private static final int NONE = 0;
 
-    /** Of so many large transactions it is known where they begin; of others a segment is read from its start. */
+    /** The start positions of this many large transactions are remembered; others are read from the segment start. */
     private static final int BEGUN_LIMIT = 1_000;
 
     private static final int ANY_DESTINATION = -1;
 
     private final History history;
     private final LogPins.Pin pin;
-    /** The destination of which no message may be missing, or {@link #ANY_DESTINATION}. */
+    /** The destination whose history must be complete, or {@link #ANY_DESTINATION}. */
     private final int destination;
 
     private final Journal journal;
@@ -48,23 +49,23 @@ public final class PastMessages {
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
     private long number;
     private long found;
-    /** Messages with lower numbers may be in the log as copies alone; 0 if these are not wanted. */
+    /** Messages with lower numbers may exist only as copies; 0 if copies are not requested. */
     private long copiesEnd;
 
     private long copiesStart;
-    /** Up to where the log is read. */
+    /** The position at which the scan ends. */
     private long end;
 
     /**
-     * Where the last message that was passed is, or its commit. The pin stays here, not where the walk is: after a restart, a reader
-     * knows only that message's number, and must be able to tell that nothing since is missing.
+     * The position of the last scanned message, or of its commit. The pin stays here, not at the read position: after a
+     * restart, a reader knows only that message's number, and must be able to tell that nothing after it is missing.
      */
     private long anchor;
 
     private boolean isAtEnd;
     private LogWalk walk;
 
-    /** Where large transactions begin that began behind the first message, by their numbers. */
+    /** Start positions of the large transactions that began after the first message, by transaction number. */
     private final Long2LongHashMap begun = new Long2LongHashMap(NONE);
 
     private final long firstNumber;
@@ -74,13 +75,13 @@ public final class PastMessages {
 
     private long transactionStart;
     private long shift;
-    /** Where the log goes on behind its commit. */
+    /** The position after that transaction's commit record, where the scan continues. */
     private long returnPosition;
 
     /**
-     * Begins with the first message that has a higher number.
+     * Creates a scanner that starts after a message number.
      *
-     * @param sought which messages are wanted, though others may come, too; null for all
+     * @param sought an index query for the wanted messages, though others may be returned too; null for all
      */
     public PastMessages(IndexedLog log, History history, long after, Sought sought) {
         this(log, history, after, sought, ANY_DESTINATION);
@@ -99,20 +100,23 @@ public final class PastMessages {
         walk = pin.walk(anchor, end, sought);
     }
 
-    /** One that also reads what is not durable yet, and fails rather than miss a message of the destination with this number. */
+    /**
+     * Creates a scanner that also reads records that are not durable yet, and fails rather than miss a message of this
+     * destination.
+     */
     static PastMessages ofDestination(IndexedLog log, History history, long after, Sought sought, int destination) {
         return new PastMessages(log, history, after, sought, destination);
     }
 
     /**
-     * Also has messages come that are older than the log, and are in it because reclaim has copied them. They come where the copy
-     * is.
+     * Also returns messages that predate the oldest segment and survive as compaction copies, at the positions of those
+     * copies.
      *
-     * @param after none with this number or a lower one is wanted
+     * @param after only messages with higher numbers are returned
      */
     public PastMessages includeCopies(long after) {
         long dropped = history.segments().dropped();
-        // A transaction that began before the log does may have lost messages with higher numbers.
+        // A transaction that began before the oldest segment may have lost messages with higher numbers.
         long last = history.isAnyCommittedAfter(0, dropped, dropped) ? Long.MAX_VALUE - 1 : dropped;
         copiesStart = after;
         copiesEnd = after < last ? last + 1 : 0;
@@ -123,17 +127,17 @@ public final class PastMessages {
         return committed.wrapAndApplyHeader(record.buffer(), record.offset(), header);
     }
 
-    /** So many bytes of the log may be read from now on. Renews the pin. */
+    /** Sets how many journal bytes may be read next, and renews the pin. */
     public void refill(int length) {
         pin.renew(transaction == NONE ? anchor : Math.min(anchor, transactionStart));
         budget.refill(length);
     }
 
     /**
-     * Goes on with all that has been appended since, whether that is durable or not, unless there is more than so much to read
-     * anyway: to begin anew there reads some of the log again.
+     * Extends the scan to the append position, durable or not, unless more than this many bytes remain anyway:
+     * restarting the cursor reads some of the journal again.
      *
-     * @return whether it reads to the end of the log
+     * @return whether the scan now ends at the append position
      */
     boolean extend(int length) {
         if (end < journal.appendPosition() && end - walk.position() <= length) {
@@ -147,11 +151,12 @@ public final class PastMessages {
     }
 
     /**
-     * Goes on to the next message.
+     * Advances to the next message.
      *
-     * @param last none with a higher number is wanted; once one is met, this is at its end
-     * @return false if this is at its end, or as much has been read as may be
-     * @throws JournalFailedException if the log cannot be read here, or was dropped; the journal itself has not failed
+     * @param last the highest message number to return; the scan ends at the first higher one
+     * @return false at the end, or if the read budget is spent
+     * @throws JournalFailedException if this part of the journal is unreadable or was dropped; the journal itself has
+     *     not failed
      */
     public boolean next(long last) {
         while (!isAtEnd && !budget.isSpent()) {
@@ -198,7 +203,7 @@ public final class PastMessages {
                 return copiesEnd != 0 && message.wrap(record) && isWantedCopy(last);
             }
             default -> {
-                // It speaks of something else than messages that came.
+                // Other records add no messages.
             }
         }
         return false;
@@ -224,7 +229,7 @@ public final class PastMessages {
         }
     }
 
-    /** Whether a committed transaction may have wanted messages; throws if some of these may be gone. */
+    /** Whether a committed transaction may have wanted messages. Throws if some of them may have been dropped. */
     private boolean isToBeRead(long committedTransaction) {
         History.Commit commit = history.commitOf(committedTransaction);
         if (destination == ANY_DESTINATION || commit == null) {
@@ -232,7 +237,7 @@ public final class PastMessages {
         }
         boolean isTruncated = committedTransaction <= history.segments().dropped();
         if (isTruncated && commit.involves(destination) && commit.lastMessage() > number) {
-            throw new JournalFailedException("beginning of a transaction was dropped from the log: committed="
+            throw new JournalFailedException("start of a transaction was dropped from the log: committed="
                     + HistoryReader.timeOf(committed.shift()));
         }
         return !isTruncated && commit.involves(destination);
@@ -245,7 +250,7 @@ public final class PastMessages {
                 && pass(shift + message.number(), last);
     }
 
-    /** Numbers that do not ascend are of copies, or were dealt with before. */
+    /** A number that does not increase belongs to a copy, or to a message that was already scanned. */
     private boolean pass(long next, long last) {
         boolean isBehind = next > last;
         isAtEnd = isBehind && copiesEnd == 0;
@@ -258,31 +263,31 @@ public final class PastMessages {
         return !message.isSpilled();
     }
 
-    /** The message, until the next call or one of the journal. */
+    /** The current message, valid until this scanner or the journal is next used. */
     public MessageRecord message() {
         return message;
     }
 
-    /** Its number. */
+    /** The current message's number. */
     public long found() {
         return found;
     }
 
-    /** Where in the log it is. */
+    /** The current message's journal position. */
     long place() {
         return record.position();
     }
 
     /**
-     * Whether the message comes once more, as a copy: reclaim is about to drop the segment in which it was met.
+     * Whether the scan will return this message again as a copy, because compaction is about to drop its segment.
      *
-     * @param position where the message is kept by now
+     * @param position the message's current position
      */
     public boolean comesAgainAt(long position) {
         return found < copiesEnd && position > record.position() && position < end;
     }
 
-    /** The number of the last message that was passed, wanted or not. */
+    /** The number of the last message scanned, wanted or not. */
     public long number() {
         return number;
     }
@@ -308,7 +313,7 @@ public final class PastMessages {
         pin.release();
     }
 
-    /** Whether the log does not go back any more to where this is. */
+    /** Whether the read position has been dropped from the journal. */
     public boolean isLost() {
         return !isAtEnd && walk.position() < journal.oldestPosition();
     }

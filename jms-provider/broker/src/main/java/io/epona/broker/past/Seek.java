@@ -19,19 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One seek of a durable subscription: merges the topic's history into what the subscription has, in short tasks.
+ * One seek of a durable subscription: merges the topic's history into the subscription's backlog, in short tasks.
  *
- * <p>A message that comes again keeps its number. So it takes its old place among the others, one that is still there is
- * recognised, and every step can be repeated after a crash. Nothing is removed while history is read. Only if nothing came again,
- * the seek goes forwards, and then skips the messages before its point. The subscription accepts new messages throughout, but
- * delivers nothing before the end.
+ * <p>A restored message keeps its number. It therefore regains its original order, a message that is still queued is
+ * recognised, and every step can be repeated after a crash. Nothing is removed while history is read. Only if nothing
+ * was restored does the seek go forwards, and skip the messages before its start position. The subscription accepts new
+ * messages throughout, but delivers nothing until the seek ends.
  */
 final class Seek {
     private static final int TASK_LENGTH = 288 * 1024;
     private static final int SKIP_LIMIT = 1_000;
     private static final long DISK_PAUSE_MS = 1;
 
-    /** Nobody waits longer for the end: requests time out. */
+    /** The longest that a caller waits for the seek to end, because requests time out. */
     private static final long WAIT_MS = 5_000;
 
     private final Latecomers owner;
@@ -68,7 +68,7 @@ final class Seek {
         waiters.add(task);
     }
 
-    /** Why history is missing, null if none is. */
+    /** The reason for a gap in the history, or null. */
     String gap() {
         return gap;
     }
@@ -118,7 +118,7 @@ final class Seek {
         owner.forget(Progress.SKIP_TO, queue);
         if (owner.throttle().isDiskFull()
                 || !owner.throttle().hasRoomFor(reader.message().length())) {
-            // To wait for room would keep consumers from the backlog, which may be what fills the disk.
+            // Waiting for room would keep consumers from draining the backlog, which may be what fills the disk.
             onGap(owner.throttle().describeFullDisk());
             isRead = true;
         } else if (!owner.throttle().heap().tryCharge(HeapBudget.Use.STORAGE, HeapSizes.ENTRY)) {
@@ -135,14 +135,14 @@ final class Seek {
         }
     }
 
-    /** The missing messages may be ones that were consumed, so the seek counts as one that goes backwards. */
+    /** The missing messages may have been consumed, so the seek counts as going backwards. */
     private void onGap(String reason) {
         gap = reason;
         Latecomers.logLoss(queue, reason);
         owner.forget(Progress.SKIP_TO, queue);
     }
 
-    /** @return whether all messages before the point are skipped, if any are to be */
+    /** @return whether all messages that are to be skipped have been removed */
     private boolean skipSome() {
         long last = state.producers().lastSequence(Progress.SKIP_TO.producerOf(queue));
         QueueWalk walk = new QueueWalk(queue, last, skipPriority, skipNumber);
@@ -168,13 +168,13 @@ final class Seek {
         return walk.isAtEnd();
     }
 
-    /** Ends it where it is. */
+    /** Ends the seek at its current position. */
     void end() {
         isOver = true;
         reader.close();
         owner.endSeek(queue);
         if (!queue.isDiscarded()) {
-            // After a crash the seek would go on, and bring back what was consumed in between.
+            // Deliver only once the end is durable. After a crash the seek would resume, and restore consumed messages.
             queue.withhold(0, state.effects().lastPosition());
             state.destinations().targets().backlogs().index(queue);
             queue.awaitedHolders().setSuspended(false);

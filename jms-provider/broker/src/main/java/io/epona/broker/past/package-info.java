@@ -1,4 +1,2 @@
-/**
- * Messages of the past: found in the log, and given to subscriptions that begin there. Event loop only.
- */
+/** Reads retained messages from the journal for replays, seeks and catch-up subscriptions. Event loop only. */
 package io.epona.broker.past;

@@ -4,7 +4,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 
-/** One of the five fields of a cron line: the values that it allows. */
+/** Parses one of the five fields of a cron expression into the values that it allows. */
 final class CronField {
     /** Sunday is the first day of the week, 0, and also the last. */
     private static final int LAST_SUNDAY = 7;
@@ -24,10 +24,10 @@ final class CronField {
     }
 
     /**
-     * Reads {@code *}, {@code 5}, {@code 1-5}, {@code *}{@code /15}, {@code 10-50/20}, and lists of such.
+     * Parses {@code *}, {@code 5}, {@code 1-5}, {@code *}{@code /15}, {@code 10-50/20}, and lists of these.
      *
-     * @param names that stand for the values from the lowest on; empty for none
-     * @throws IllegalArgumentException if it is none of these, naming the field
+     * @param names symbolic names of the values, starting at the lowest; empty for none
+     * @throws IllegalArgumentException if the text is invalid; the message names the field
      */
     static BitSet parse(String name, String text, int min, int max, List<String> names) {
         return parse(name, text, min, max, names, false);
@@ -69,7 +69,7 @@ final class CronField {
     }
 
     private static IllegalArgumentException wrong(String name, String text, int min, int max) {
-        return new IllegalArgumentException("cron line not understood: field=" + name + " value=" + text + " allowed="
+        return new IllegalArgumentException("invalid cron expression: field=" + name + " value=" + text + " allowed="
                 + min + ".." + max + ",*,a-b,*/n,a,b");
     }
 }

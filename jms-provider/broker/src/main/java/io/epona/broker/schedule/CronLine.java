@@ -13,11 +13,11 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * When something is due, as a line of five fields says in a time zone: minute, hour, day of the month, month, day of the week.
- * If both days are restricted, one of them has to fit. Immutable.
+ * A five-field cron expression in a time zone: minute, hour, day of month, month, day of week. If both day fields are
+ * restricted, either may match. Immutable.
  *
- * <p>When clocks go forward, what is due in the hour that is skipped is due at its end, once. When they go back, what is due in
- * the hour that comes twice is due the first time. A line for every hour goes by the hours that pass instead.
+ * <p>When daylight saving time skips an hour, times in that hour fire once, at its end. When an hour repeats, times in
+ * it fire on the first occurrence. An expression that matches every hour follows elapsed time instead.
  */
 public final class CronLine {
     private static final int FIELDS = 5;
@@ -26,7 +26,7 @@ public final class CronLine {
     private static final int MONTHS = 12;
     private static final List<String> MONTH_NAMES =
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
-    /** The 29th of February may be so far away. */
+    /** The next 29 February may be this many years away. */
     private static final int MAX_YEARS = 9;
 
     private final String text;
@@ -48,26 +48,26 @@ public final class CronLine {
     }
 
     /**
-     * Reads a line.
+     * Parses an expression.
      *
-     * @throws IllegalArgumentException if it is not understood, or never comes due
+     * @throws IllegalArgumentException if it is invalid or never fires
      */
     public static CronLine parse(String text, ZoneId zone) {
         String[] fields = text.strip().split("\\s+");
         if (fields.length != FIELDS) {
             throw new IllegalArgumentException(
-                    "cron line must have five fields, as in '0 3 * * *': minute, hour, day of the month, month, day of"
+                    "cron expression must have five fields, as in '0 3 * * *': minute, hour, day of the month, month, day of"
                             + " the week: cron=\"" + text + '"');
         }
         CronLine line = new CronLine(text, zone, fields);
         if (line.next(Instant.EPOCH) == null) {
             throw new IllegalArgumentException(
-                    "cron line never comes due, no such month has such a day: cron=\"" + text + '"');
+                    "cron expression never fires, no such month has such a day: cron=\"" + text + '"');
         }
         return line;
     }
 
-    /** The first due time behind another time; null if there is none. */
+    /** The first due time after an instant, or null if there is none. */
     public Instant next(Instant after) {
         LocalDate first = after.atZone(zone).toLocalDate();
         LocalDate last = first.plusYears(MAX_YEARS);
@@ -92,7 +92,7 @@ public final class CronLine {
         return areBothRestricted ? isOfMonth || isOfWeek : isOfMonth && isOfWeek;
     }
 
-    /** By the hours that pass on a day. */
+    /** The next due time on a day, by elapsed time. */
     private Instant nextMinute(LocalDate day, Instant after) {
         ZonedDateTime time = day.atStartOfDay(zone);
         if (!time.toInstant().isAfter(after)) {
@@ -107,7 +107,7 @@ public final class CronLine {
         return null;
     }
 
-    /** By what the clocks show on a day. */
+    /** The next due time on a day, by local wall-clock time. */
     private Instant nextOf(LocalDate day, Instant after) {
         LocalDateTime shown = LocalDateTime.ofInstant(after, zone);
         LocalTime from = shown.toLocalDate().equals(day) ? shown.toLocalTime() : LocalTime.MIN;
@@ -131,8 +131,8 @@ public final class CronLine {
     }
 
     /**
-     * Whether a release that reads effects version 6 only may refuse this line, and with it the journal: it takes no range with
-     * Sunday at the wrong end, and takes six days of the week with Sunday for all seven.
+     * Whether a release that reads only effects version 6 may reject this expression, and with it the journal. Such a
+     * release accepts no range with Sunday at the wrong end, and mistakes six weekdays including Sunday for all seven.
      */
     public boolean needsEffectsVersion7() {
         String weekdayField = text.strip().split("\\s+")[FIELDS - 1];
@@ -141,12 +141,10 @@ public final class CronLine {
                 || hasSixDays && weekdays.get(DayOfWeek.SUNDAY.getValue()) && days.cardinality() < MAX_DAY;
     }
 
-    /** The time zone. */
     public ZoneId zone() {
         return zone;
     }
 
-    /** The line. */
     @Override
     public String toString() {
         return text;

@@ -4,11 +4,11 @@ import io.epona.broker.agent.HeapSizes;
 import java.util.Map;
 
 /**
- * A message that goes to a destination whenever it is due.
+ * A message that is sent to a destination on a cron schedule.
  *
- * @param number of it as a producer
- * @param destination its name
- * @param properties of the message
+ * @param number the schedule's producer id
+ * @param destination the name of the queue or topic
+ * @param properties the message properties
  */
 public record Schedule(
         long number,
@@ -18,12 +18,12 @@ public record Schedule(
         String destination,
         Map<String, String> properties,
         String body) {
-    /** The destination as people write it. */
+    /** The destination as users write it. */
     public String uri() {
         return (isForQueue ? "queue://" : "topic://") + destination;
     }
 
-    /** What it counts against the heap budget. */
+    /** The schedule's charge against the heap budget. */
     public long heapBytes() {
         long bytes = HeapSizes.SCHEDULE + HeapSizes.ofName(name + destination) + (long) Character.BYTES * body.length();
         for (Map.Entry<String, String> property : properties.entrySet()) {

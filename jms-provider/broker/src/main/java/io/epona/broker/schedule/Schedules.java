@@ -18,36 +18,36 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
-/** The schedules that there are, as the journal says. Event loop only. */
+/** The registry of cron schedules, and their journal records. Event loop only. */
 public final class Schedules implements Recorded {
-    /** What a record takes beside body and properties, about. */
+    /** The approximate size of a record without body and properties. */
     private static final int RECORD_OVERHEAD = 256;
-    /** So many bytes count as one record against the limit of a compaction step. */
+    /** This many bytes count as one record against the limit of a compaction step. */
     private static final int LENGTH_AS_ONE = 1024;
 
     private final TreeMap<String, Schedule> byName = new TreeMap<>();
-    /** Where the journal last speaks of each, by its name. */
+    /** The position of each schedule's latest record, by name. */
     private final Map<String, Long> recordedAt = new HashMap<>();
 
     private long recordedLength;
 
-    /** In the order of their names. */
+    /** The schedules, sorted by name. */
     public Collection<Schedule> all() {
         return byName.values();
     }
 
-    /** The one of this name, null if there is none. */
+    /** The schedule of this name, or null. */
     public Schedule find(String name) {
         return byName.get(name);
     }
 
-    /** The first one behind a name, null if there is none. */
+    /** The first schedule after a name, or null. */
     public Schedule after(String name) {
         Map.Entry<String, Schedule> next = byName.higherEntry(name);
         return next == null ? null : next.getValue();
     }
 
-    /** Adds one, and writes that down with how far it is as a producer. */
+    /** Adds a schedule, and journals it with its initial producer sequence. */
     void add(Schedule schedule, EffectWriter effects, long sequence) {
         new ScheduleEffects(effects).created(fields(schedule), false);
         effects.transactionCommitted(schedule.number(), sequence);
@@ -60,7 +60,7 @@ public final class Schedules implements Recorded {
         recordedAt.put(schedule.name(), position);
     }
 
-    /** Removes one, and writes that down. */
+    /** Removes a schedule, and journals the removal. */
     void remove(Schedule schedule, EffectWriter effects) {
         remove(schedule.number());
         new ScheduleEffects(effects).deleted(schedule.number());

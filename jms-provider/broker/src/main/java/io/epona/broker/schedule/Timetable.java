@@ -25,15 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of schedules when they are due. The journal knows a schedule as a producer, whose sequences are the due
- * times: a message and that its time has had one are one record. So each due time has one message, whatever happens, and those
- * that passed while the broker was away have theirs afterwards. So do those that find their destination paused or full: the
- * schedule waits there in line with other producers. Event loop only; there is no timer without a schedule.
+ * Sends the messages of cron schedules when they are due. A schedule is journaled as a producer whose sequences are its
+ * due times, so one record holds both a message and the fact that its due time was served. Each due time therefore
+ * yields exactly one message. Times missed while the broker was down are served afterwards, as are those that find
+ * their destination paused or full: the schedule then waits in line with other producers. Event loop only; there is no
+ * timer without a schedule.
  */
 public final class Timetable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Timetable.class);
 
-    /** Times are those of a clock that may be set: it is looked at this often. */
+    /** Due times are wall-clock times and the clock may be adjusted, so it is checked at this interval. */
     private static final long CLOCK_CHECK_MS = 1_000;
     /** How many messages one task sends. */
     private static final int TASK_LIMIT = 100;
@@ -53,7 +54,7 @@ public final class Timetable {
 
     private BrokerLoop.Timer timer;
 
-    /** What it works on. */
+    /** The broker state that sending scheduled messages needs. */
     public record State(
             Schedules schedules,
             Producers producers,
@@ -68,7 +69,7 @@ public final class Timetable {
         this.state = state;
     }
 
-    /** The broker begins to serve. */
+    /** Called when the broker starts serving. */
     public void begin() {
         state.schedules().all().forEach(schedule -> state.producers().adopt(schedule.number()));
         arm();
@@ -78,7 +79,7 @@ public final class Timetable {
         return state.schedules();
     }
 
-    /** Adds a schedule, which is due after this moment for the first time. */
+    /** Adds a schedule, whose first due time is after now. */
     public void add(Schedule schedule) {
         long nowMs = clock.time();
         state.schedules().add(schedule, state.effects(), nowMs);
@@ -108,7 +109,7 @@ public final class Timetable {
         return next == NEVER ? 0 : next;
     }
 
-    /** A schedule that is behind. Runs when the destination that it waits for accepts messages again. */
+    /** An overdue schedule. Runs when the destination that it waits for accepts messages again. */
     private final class Overdue implements Runnable {
         private final Schedule schedule;
         /** Null while it is retried by the timer. */
@@ -202,7 +203,7 @@ public final class Timetable {
         }
     }
 
-    /** @param intake says when to try again; null if only the timer can find out */
+    /** @param intake the gate that triggers the retry; null to retry by timer */
     private void postpone(Schedule schedule, Intake intake, String reason) {
         Overdue late = overdue.get(schedule.number());
         if (late == null) {
@@ -234,7 +235,7 @@ public final class Timetable {
         boolean isRecorded =
                 state.publisher().publish(target, encoded, null, new Origin(schedule.number(), dueMs), true);
         if (!isRecorded) {
-            // Nobody has subscribed to the topic, or there is no journal.
+            // The topic has no subscription, or there is no journal.
             state.effects().producerAdvanced(schedule.number(), dueMs);
         }
         state.producers().advance(schedule.number(), dueMs, state.effects().lastPosition());

@@ -1,4 +1,2 @@
-/**
- * Schedules: which there are, and when they are due. Event loop only, but for what is immutable.
- */
+/** Cron schedules that send messages. Event loop only, except for the immutable types. */
 package io.epona.broker.schedule;

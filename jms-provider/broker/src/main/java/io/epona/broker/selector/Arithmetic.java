@@ -2,13 +2,13 @@ package io.epona.broker.selector;
 
 import java.util.List;
 
-/** Operators of one precedence, applied from left to right. */
+/** A chain of arithmetic operators of equal precedence, applied from left to right. */
 final class Arithmetic implements Expression {
     private final Expression first;
     private final Step[] steps;
     private final Value operand = new Value();
 
-    /** What is done with the result so far. */
+    /** An operator and its right operand. */
     record Step(ArithmeticOperator operator, Expression operand) {}
 
     Arithmetic(Expression first, List<Step> steps) {

@@ -1,13 +1,13 @@
 package io.epona.broker.selector;
 
-/** How two numbers are put together. */
+/** A binary arithmetic operator of a selector. */
 enum ArithmeticOperator {
     PLUS,
     MINUS,
     TIMES,
     DIVIDED_BY;
 
-    /** The operator that is written like this, null if none is. */
+    /** The operator with this symbol, or null. */
     static ArithmeticOperator of(String symbol) {
         return switch (symbol) {
             case "+" -> PLUS;
@@ -23,8 +23,8 @@ enum ArithmeticOperator {
     }
 
     /**
-     * Calculates as Java does and puts the result in place of the left number. It is null if an operand is no number, and
-     * if an integer is divided by zero.
+     * Computes with Java semantics and stores the result in {@code left}. The result is null if an operand is not
+     * numeric, or on integer division by zero.
      */
     void apply(Value left, Value right) {
         if (!left.isNumber() || !right.isNumber()) {
@@ -33,7 +33,7 @@ enum ArithmeticOperator {
         }
         ValueType type = ValueType.promoted(left.type(), right.type());
         if (type == ValueType.FLOAT || type == ValueType.DOUBLE) {
-            // A float that was calculated as a double and rounded is the one that float arithmetic gives.
+            // Computing in double and rounding to float gives the same result as float arithmetic.
             left.setFraction(type, calculate(left.fraction(type), right.fraction(type)));
         } else if (this == DIVIDED_BY && right.integer() == 0) {
             left.setNull();

@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** How two values are compared. */
+/** A comparison operator of a selector. */
 enum ComparisonOperator {
     EQUAL,
     NOT_EQUAL,
@@ -9,7 +9,7 @@ enum ComparisonOperator {
     GREATER,
     GREATER_OR_EQUAL;
 
-    /** The operator that is written like this, null if none is. */
+    /** The operator with this symbol, or null. */
     static ComparisonOperator of(String symbol) {
         return switch (symbol) {
             case "=" -> EQUAL;
@@ -22,15 +22,15 @@ enum ComparisonOperator {
         };
     }
 
-    /** Whether it asks which is greater, which only numbers are. */
+    /** Whether this is an ordering operator, which applies to numbers only. */
     boolean isOrder() {
         return this != EQUAL && this != NOT_EQUAL;
     }
 
     /**
-     * Compares: unknown if one is null, false if they are not of like types.
+     * Compares two values. The result is unknown if either is null, and false if their types are unlike.
      *
-     * @param result may be one of the two
+     * @param result may be one of the operands
      */
     void compare(Value left, Value right, Value result) {
         if (left.isNull() || right.isNull()) {

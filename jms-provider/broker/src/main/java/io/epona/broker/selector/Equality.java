@@ -1,9 +1,9 @@
 package io.epona.broker.selector;
 
 /**
- * A value that a selector wants a field to have.
+ * A {@code field = value} condition of a selector.
  *
  * @param field a header field or property
- * @param value a text, a {@link Boolean}, a {@link Long}, a {@link Float} or a {@link Double}
+ * @param value a {@link String}, {@link Boolean}, {@link Long}, {@link Float} or {@link Double}
  */
 public record Equality(String field, Object value) {}

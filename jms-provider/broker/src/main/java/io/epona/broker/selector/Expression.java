@@ -3,9 +3,9 @@ package io.epona.broker.selector;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A part of a selector. Keeps places for values in between, so it is used by one thread and not from within itself. */
+/** A node of a parsed selector. Nodes keep intermediate values, so they are neither thread-safe nor reentrant. */
 interface Expression {
-    /** Puts what it is for a message into the result, which is used for nothing else meanwhile. */
+    /** Evaluates the expression into {@code result}, which must not be in use for anything else. */
     void evaluate(MessageFields message, Value result);
 
     StaticType type();

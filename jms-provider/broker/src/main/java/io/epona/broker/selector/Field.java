@@ -1,9 +1,9 @@
 package io.epona.broker.selector;
 
 /**
- * A header field or property of the message.
+ * A reference to a header field or property.
  *
- * @param number of it in {@link MessageFields}
+ * @param number its index in {@link MessageFields}
  */
 record Field(String name, int number, StaticType type) implements Expression {
     @Override

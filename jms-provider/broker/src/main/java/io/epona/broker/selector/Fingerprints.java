@@ -10,16 +10,16 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * Short numbers for the values of fields: where a selector takes two values for equal, they have a fingerprint in common. Those
- * of other values may be the same. They are in files, so they stay as they are. Not thread-safe.
+ * 32-bit hashes of field values, for the message index. Values that a selector considers equal share a fingerprint;
+ * unequal values may collide. Fingerprints are persisted, so the function must never change. Not thread-safe.
  */
 public final class Fingerprints {
     private static final long PRIME = 0x9E3779B97F4A7C15L;
 
-    /** Below this a double has every integer... */
+    /** A double represents every integer below this exactly. */
     private static final long EXACT_DOUBLES = 1L << 53;
 
-    /** ...and a float below this. Beyond, it is equal to several of them. */
+    /** The same bound for a float. Beyond it, a float compares equal to several integers. */
     private static final long EXACT_FLOATS = 1L << 24;
 
     private static final int TEXT = 1;
@@ -34,21 +34,21 @@ public final class Fingerprints {
     private final NamedValues properties;
     private final long[] seeds;
 
-    /** @param propertyNames the properties that have fingerprints, besides both ids */
+    /** @param propertyNames the properties to fingerprint, in addition to the message id and correlation id */
     public Fingerprints(List<String> propertyNames) {
         properties = new NamedValues(propertyNames);
         seeds = propertyNames.stream().mapToLong(Fingerprints::seed).toArray();
     }
 
-    /** Whether a field is an id, which always has one. */
+    /** Whether a field is the message id or correlation id, which are always fingerprinted. */
     public static boolean isId(String field) {
         return field.equals(HeaderField.MESSAGE_ID.fieldName()) || field.equals(HeaderField.CORRELATION_ID.fieldName());
     }
 
-    /** Adds those that a message has. */
+    /** Adds a message's fingerprints to a list. */
     public void addTo(IntArrayList found, EncodedMessage message) {
         if (!message.isWhole()) {
-            // The client that sent it did not encode it well. No selector finds anything in it.
+            // The message is malformed, so no selector can match it.
             return;
         }
         if (message.has(Part.MESSAGE_ID)) {
@@ -63,7 +63,7 @@ public final class Fingerprints {
         try {
             properties.read(message.buffer(), message.offset(Part.PROPERTIES), message.length(Part.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
-            // Likewise: it has no property that a selector could read.
+            // The properties are malformed, so no selector can read them.
             return;
         }
         for (int i = 0; i < seeds.length; i++) {
@@ -93,9 +93,9 @@ public final class Fingerprints {
     }
 
     /**
-     * Those of which a message has one whose field has a value.
+     * The fingerprints of which a message that satisfies the equality has at least one.
      *
-     * @return null if it may have any
+     * @return null if it could have any
      */
     public static IntArrayList of(Equality equality) {
         long seed = seed(equality.field());

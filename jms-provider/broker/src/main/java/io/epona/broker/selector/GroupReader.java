@@ -5,7 +5,7 @@ import io.epona.broker.message.EncodedMessage.Part;
 import io.epona.broker.queue.EntryGroup;
 import java.util.List;
 
-/** Reads to which group a message belongs: its properties JMSXGroupID and JMSXGroupSeq say that. Not thread-safe. */
+/** Reads a message's group from its JMSXGroupID and JMSXGroupSeq properties. Not thread-safe. */
 public final class GroupReader {
     /** The sequence number of a group's last message. */
     private static final long LAST = -1;
@@ -15,7 +15,7 @@ public final class GroupReader {
 
     private final NamedValues properties = new NamedValues(List.of("JMSXGroupID", "JMSXGroupSeq"));
 
-    /** The group, {@link EntryGroup#NONE} if the message has none or what it says of it is malformed. */
+    /** The message's group, or {@link EntryGroup#NONE} if it has none or its properties are malformed. */
     public long groupOf(EncodedMessage message) {
         if (!message.mayHaveGroup()) {
             return EntryGroup.NONE;
@@ -23,7 +23,7 @@ public final class GroupReader {
         try {
             properties.read(message.buffer(), message.offset(Part.PROPERTIES), message.length(Part.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
-            // The client that sent it did not encode it well. It is delivered like any other.
+            // The properties are malformed. The message is delivered as if it had no group.
             return EntryGroup.NONE;
         }
         Value id = properties.value(0);
@@ -34,7 +34,7 @@ public final class GroupReader {
         return EntryGroup.of(hash(id), sequence.type() == ValueType.INT && sequence.integer() == LAST);
     }
 
-    /** Checkpoints have it, so it must be the same for ever. */
+    /** Checkpoints store this hash, so the function must never change. */
     private static long hash(Value text) {
         long hash = text.textLength();
         for (int i = 0; i < text.textLength(); i++) {

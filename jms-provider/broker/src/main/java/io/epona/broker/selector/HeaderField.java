@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** The header fields that a selector may name. */
+/** The header fields that a selector may refer to. */
 enum HeaderField {
     DELIVERY_MODE("JMSDeliveryMode", StaticType.TEXT),
     PRIORITY("JMSPriority", StaticType.NUMBER),
@@ -45,7 +45,7 @@ enum HeaderField {
         return null;
     }
 
-    /** Whether a name is kept for header fields: it begins with JMS and is that of no property. */
+    /** Whether a name is reserved for header fields: it starts with JMS, but not with JMSX or JMS_. */
     static boolean isReserved(String name) {
         return name.startsWith("JMS") && !name.startsWith("JMSX") && !name.startsWith("JMS_");
     }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Whether a field is, or is not, one of some texts: unknown if it is null, false if it is no text. */
+/** {@code [NOT] IN}: unknown if the field is null, false if it is not a string. */
 final class In implements Expression {
     private final Field field;
     private final Value[] texts;

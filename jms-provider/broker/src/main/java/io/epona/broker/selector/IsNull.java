@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** Whether a field has no value. */
+/** {@code IS NULL}. */
 record IsNull(Field field) implements Expression {
     @Override
     public void evaluate(MessageFields message, Value result) {

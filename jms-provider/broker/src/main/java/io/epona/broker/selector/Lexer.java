@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Cuts a selector into words. */
+/** Splits a selector into tokens. */
 final class Lexer {
     private static final Set<String> KEYWORDS =
             Set.of("NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE");
-    /** Java's integer and floating-point literals; underscores are looked at afterwards. */
+    /** Java's integer and floating-point literals. Underscore placement is checked separately. */
     private static final Pattern NUMBER = Pattern.compile("0[xX][0-9a-fA-F][0-9a-fA-F_]*[lL]?"
             + "|0[bB][01][01_]*[lL]?"
             + "|(?:[0-9][0-9_]*\\.?|\\.[0-9])[0-9_]*(?:[eE][+-]?[0-9][0-9_]*)?[lLfFdD]?");
@@ -26,7 +26,7 @@ final class Lexer {
         this.number = NUMBER.matcher(selector);
     }
 
-    /** The next word; after the last one, again and again, the end. */
+    /** The next token. After the last one, every call returns the end token. */
     Token next() throws SelectorSyntaxException {
         skipSpace();
         if (at == selector.length()) {
@@ -59,7 +59,7 @@ final class Lexer {
         while (true) {
             int quote = selector.indexOf('\'', at);
             if (quote < 0) {
-                throw new SelectorSyntaxException(start + 1, "text is not closed by a quote");
+                throw new SelectorSyntaxException(start + 1, "unterminated string literal");
             }
             text.append(selector, at, quote);
             at = quote + 1;
@@ -80,7 +80,7 @@ final class Lexer {
         if (!isNumber
                 || !isEnded
                 || MISPLACED_UNDERSCORE.matcher(number.group()).find()) {
-            throw new SelectorSyntaxException(start + 1, "number is not written as in Java");
+            throw new SelectorSyntaxException(start + 1, "invalid numeric literal");
         }
         return new Token(Kind.NUMBER, number.group(), start + 1);
     }
@@ -103,7 +103,7 @@ final class Lexer {
         String symbol = pair.equals("<>") || pair.equals("<=") || pair.equals(">=") ? pair : pair.substring(0, 1);
         if (symbol.length() == 1 && "=<>+-*/(),".indexOf(symbol.charAt(0)) < 0) {
             String character = String.format("U+%04X", selector.codePointAt(start));
-            throw new SelectorSyntaxException(start + 1, "character has no meaning: character=" + character);
+            throw new SelectorSyntaxException(start + 1, "unexpected character: character=" + character);
         }
         at += symbol.length();
         return new Token(Kind.SYMBOL, symbol, start + 1);

@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** Whether a field has, or has not, the form of a pattern: unknown if it is null, false if it is no text. */
+/** {@code [NOT] LIKE}: unknown if the field is null, false if it is not a string. */
 record Like(Field field, LikePattern pattern, boolean isNegated) implements Expression {
     @Override
     public void evaluate(MessageFields message, Value result) {

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
- * A pattern of LIKE: the bytes of its characters in UTF-8, with symbols for the wildcards in between. A byte of one
- * character is never taken for one of another, so only the wildcards need to know where characters begin.
+ * A compiled LIKE pattern: the UTF-8 bytes of its characters, with symbols for the wildcards. UTF-8 is
+ * self-synchronizing, so only the wildcards need to know where characters begin.
  */
 final class LikePattern {
     private static final int ANY_CHARACTER = -1;
@@ -19,9 +19,9 @@ final class LikePattern {
     }
 
     /**
-     * Makes a pattern.
+     * Compiles a pattern.
      *
-     * @param escape the character that takes the meaning from the one after it, negative for none
+     * @param escape the escape character; negative for none
      * @return null if the pattern ends with the escape character
      */
     static LikePattern of(String pattern, int escape) {
@@ -45,7 +45,7 @@ final class LikePattern {
         return isEscaped ? null : new LikePattern(Arrays.copyOf(symbols, count));
     }
 
-    /** Whether a text has this form. Goes back to the last wildcard for a sequence only: an earlier one could do no more. */
+    /** Whether a string matches. Backtracks only to the last {@code %}: an earlier one could not match more. */
     boolean matches(Value value) {
         DirectBuffer text = value.text();
         int at = value.textOffset();

@@ -3,7 +3,7 @@ package io.epona.broker.selector;
 import io.epona.buffer.NioBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A value that stands in the selector. */
+/** A literal in a selector. */
 final class Literal implements Expression {
     private final Value value;
     private final StaticType type;
@@ -29,9 +29,9 @@ final class Literal implements Expression {
     }
 
     /**
-     * A number as Java writes it, of the type it has there; an integer that is too great for an int is a long.
+     * Parses a Java numeric literal with its Java type, except that an integer too large for an int is a long.
      *
-     * @throws NumberFormatException if it is too great for its type
+     * @throws NumberFormatException if it is too large for its type
      */
     static Literal number(String digits, boolean isNegative) {
         String text = digits.replace("_", "");
@@ -56,7 +56,7 @@ final class Literal implements Expression {
         boolean isFloat = text.endsWith("f") || text.endsWith("F");
         double number = isFloat ? Float.parseFloat(text) : Double.parseDouble(text);
         if (Double.isInfinite(number)) {
-            throw new NumberFormatException("number too great: " + text);
+            throw new NumberFormatException("number too large: " + text);
         }
         value.setFraction(isFloat ? ValueType.FLOAT : ValueType.DOUBLE, number);
     }
@@ -70,7 +70,7 @@ final class Literal implements Expression {
             boolean isInt = !isLong && number == (int) number;
             value.setInteger(isInt ? ValueType.INT : ValueType.LONG, number);
         } else {
-            // As in Java, these write bits: 0xFFFFFFFF is the int -1.
+            // As in Java, these literals are bit patterns: 0xFFFFFFFF is the int -1.
             long bits = Long.parseUnsignedLong(digits.substring(radix == 8 ? 1 : 2), radix);
             boolean isInt = !isLong && bits >>> Integer.SIZE == 0;
             long number = isInt ? (int) bits : bits;
@@ -101,7 +101,7 @@ final class Literal implements Expression {
         return value;
     }
 
-    /** That a field has this value. */
+    /** The condition that a field equals this literal. */
     Equality equalityOf(Field field) {
         return new Equality(field.name(), value.toObject());
     }

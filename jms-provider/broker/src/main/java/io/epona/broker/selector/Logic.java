@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** AND or OR over conditions, with unknown as the third truth value; what is not a condition counts as unknown. */
+/** AND or OR with three-valued logic. A non-boolean operand counts as unknown. */
 final class Logic implements Expression {
     private final boolean isAnd;
     private final Expression[] operands;

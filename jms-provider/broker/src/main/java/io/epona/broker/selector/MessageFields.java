@@ -4,10 +4,7 @@ import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.Part;
 import org.agrona.DirectBuffer;
 
-/**
- * The header fields and properties of an encoded message that a selector names, found when first asked for. The body is
- * never looked at.
- */
+/** Lazily decodes the header fields and properties that a selector refers to. The body is never read. */
 final class MessageFields {
     private static final Value PERSISTENT = Literal.text("PERSISTENT").value();
     private static final Value NON_PERSISTENT = Literal.text("NON_PERSISTENT").value();
@@ -16,15 +13,15 @@ final class MessageFields {
     private final NamedValues properties;
     private boolean arePropertiesRead;
 
-    /** @param propertyNames those that the selector names, numbered from {@link HeaderField#count()} on */
+    /** @param propertyNames the properties that the selector refers to, numbered from {@link HeaderField#count()} */
     MessageFields(Iterable<String> propertyNames) {
         this.properties = new NamedValues(propertyNames);
     }
 
     /**
-     * Points at another message.
+     * Wraps another message.
      *
-     * @throws IndexOutOfBoundsException here or in {@link #load} if it is not one
+     * @throws IndexOutOfBoundsException here or in {@link #load} if it is malformed
      */
     void wrap(DirectBuffer buffer, int offset, int length) {
         if (!message.wrap(buffer, offset, length)) {

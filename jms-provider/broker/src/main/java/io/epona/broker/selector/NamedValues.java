@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Finds the properties of some names among those of a message, and skips the others. */
+/** Decodes a fixed set of named properties from a message, and skips the others. */
 final class NamedValues {
     private static final int MIN_ENTRY_LENGTH = ValuesDecoder.EntriesDecoder.sbeBlockLength();
 
-    /** The kinds in the order of their numbers. */
+    /** The value kinds, indexed by their encoded numbers. */
     private static final ValueKind[] KINDS = ValueKind.values();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -32,16 +32,16 @@ final class NamedValues {
         }
     }
 
-    /** The value that the last {@link #read} found for a name; null if there was none. */
+    /** The value that the last {@link #read} found for a name; a null value if it was absent. */
     Value value(int number) {
         return values[number];
     }
 
     /**
-     * Reads encoded properties until all names are found. What clients sent was not looked into before, so no length in it
+     * Reads encoded properties until all names are found. Client data has not been validated before, so no length in it
      * is trusted.
      *
-     * @throws IndexOutOfBoundsException if they are malformed
+     * @throws IndexOutOfBoundsException if the properties are malformed
      */
     void read(DirectBuffer buffer, int offset, int length) {
         for (int i = 0; i < names.length; i++) {
@@ -68,7 +68,7 @@ final class NamedValues {
         }
     }
 
-    /** Reads one entry; 1 if it is one of those that were missing, else 0. */
+    /** Reads one entry. Returns 1 if it is a wanted property that had not been found yet, otherwise 0. */
     private int read(DirectBuffer buffer, ValuesDecoder.EntriesDecoder entry, int end) {
         require(decoder.limit() + ValuesDecoder.EntriesDecoder.nameHeaderLength(), end);
         int nameLength = entry.nameLength();
@@ -97,7 +97,7 @@ final class NamedValues {
 
     private static void require(int needed, int end) {
         if (needed > end) {
-            throw new IndexOutOfBoundsException("properties end early: missing=" + (needed - end));
+            throw new IndexOutOfBoundsException("properties are truncated: missing=" + (needed - end));
         }
     }
 
@@ -130,7 +130,7 @@ final class NamedValues {
             case LONG -> value.setInteger(ValueType.LONG, bits);
             case FLOAT -> value.setFraction(ValueType.FLOAT, Float.intBitsToFloat((int) bits));
             case DOUBLE -> value.setFraction(ValueType.DOUBLE, Double.longBitsToDouble(bits));
-            // No property is of another kind.
+            // No other kind is valid for a property.
             default -> value.setNull();
         }
     }

@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** The opposite of a condition; of unknown, and of what is no condition, unknown. */
+/** {@code NOT}: unknown if the operand is unknown or not boolean. */
 record Not(Expression operand) implements Expression {
     @Override
     public void evaluate(MessageFields message, Value result) {

@@ -8,7 +8,7 @@ import java.util.List;
 public final class PropertyReader {
     private final NamedValues properties;
 
-    /** @param name of the property */
+    /** @param name the property name */
     public PropertyReader(String name) {
         properties = new NamedValues(List.of(name));
     }
@@ -18,7 +18,7 @@ public final class PropertyReader {
         try {
             properties.read(message.buffer(), message.offset(Part.PROPERTIES), message.length(Part.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
-            // The client that sent it did not encode it well. It has no property that anybody could read.
+            // The properties are malformed, so none can be read.
             return null;
         }
         Object value = properties.value(0).toObject();

@@ -5,14 +5,15 @@ import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 
 /**
- * A condition on the header fields and properties of a message. Evaluating allocates nothing and never looks at the body.
+ * A JMS message selector: a condition on header fields and properties. Evaluation allocates nothing and never reads the
+ * body.
  *
- * <p>Numbers are calculated and compared as in Java. A property is never converted: a text is not equal to a number, nor
- * unequal. Division of an integer by zero and arithmetic with what is no number have no value. JMSXDeliveryCount has no
- * value either: whoever delivers a message sets it.
+ * <p>Arithmetic and numeric comparison follow Java. Properties are never converted: a string is neither equal nor
+ * unequal to a number. Integer division by zero and arithmetic on non-numbers yield null. JMSXDeliveryCount is null
+ * too, because it is set on delivery.
  */
 public final class Selector {
-    /** No selector is longer, in characters; in UTF-8 it must fit the field of a frame, too. */
+    /** The maximum length in characters. The UTF-8 form must also fit its frame field. */
     public static final int MAX_LENGTH = 65_534;
 
     private final String text;
@@ -29,8 +30,8 @@ public final class Selector {
     /**
      * Parses a selector.
      *
-     * @param text not empty: no selector at all is for the caller to tell
-     * @throws SelectorSyntaxException if it is not one, is longer than {@link #MAX_LENGTH}, or is nested too deeply
+     * @param text must not be empty; the caller handles the absence of a selector
+     * @throws SelectorSyntaxException if it is invalid, longer than {@link #MAX_LENGTH}, or nested too deeply
      */
     public static Selector parse(String text) throws SelectorSyntaxException {
         if (text.length() > MAX_LENGTH) {
@@ -42,28 +43,29 @@ public final class Selector {
         return new Selector(text, condition, new MessageFields(parser.propertyNames()));
     }
 
-    /** What it was parsed from. */
+    /** The source text. */
     public String text() {
         return text;
     }
 
     /**
-     * Values without which no message is selected: each that is has one of every list. None if nothing can be said.
+     * Necessary conditions for a match: a matching message satisfies at least one equality of every list. Empty if none
+     * can be derived.
      *
-     * @param isUseful whether the caller can do something with values of a field
+     * @param isUseful whether the caller can use conditions on a field
      */
     public List<List<Equality>> needs(Predicate<String> isUseful) {
         return condition.needs(isUseful);
     }
 
-    /** Whether an encoded message fulfils the condition: not if that is unknown, nor if the properties are malformed. */
+    /** Whether an encoded message matches. False if the result is unknown or the properties are malformed. */
     public boolean matches(DirectBuffer buffer, int offset, int length) {
         try {
             message.wrap(buffer, offset, length);
             condition.evaluate(message, result);
             return result.isTrue();
         } catch (IndexOutOfBoundsException e) {
-            // The client that sent it did not encode it well. Nobody can select by what it does not have.
+            // The message is malformed, so it matches no selector.
             return false;
         }
     }

@@ -44,7 +44,7 @@ final class SelectorParser {
         return condition;
     }
 
-    /** The properties that the selector names, in the order of their numbers. */
+    /** The properties that the selector refers to, ordered by field number. */
     Iterable<String> propertyNames() {
         return properties.keySet();
     }
@@ -182,7 +182,7 @@ final class SelectorParser {
             require(left, StaticType.NUMBER, leftFirst);
             require(right, StaticType.NUMBER, rightFirst);
         } else if (left instanceof Literal && right instanceof Literal) {
-            // Of unlike types, such a condition could never be true: it is a mistake, not a condition.
+            // Comparing literals of unlike types can never be true, so it is reported as an error.
             require(right, left.type(), rightFirst);
         }
         return new Comparison(operator, left, right);
@@ -312,7 +312,7 @@ final class SelectorParser {
         Token sign = advance();
         boolean isNegative = sign.isSymbol("-");
         if (token.kind() == Kind.NUMBER) {
-            // The smallest long exists with its sign only.
+            // Long.MIN_VALUE is valid only together with its sign.
             return number(advance(), isNegative);
         }
         enter(sign);
@@ -327,7 +327,7 @@ final class SelectorParser {
         try {
             return Literal.number(digits.text(), isNegative);
         } catch (NumberFormatException e) {
-            throw new SelectorSyntaxException(digits.position(), "number is malformed or too great");
+            throw new SelectorSyntaxException(digits.position(), "number is malformed or too large");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** A sign before a number; null before anything else. */
+/** Unary plus or minus: null if the operand is not numeric. */
 record Sign(boolean isNegative, Expression operand) implements Expression {
     @Override
     public void evaluate(MessageFields message, Value result) {

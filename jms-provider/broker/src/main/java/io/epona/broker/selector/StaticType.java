@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-/** What is known of an expression's type before there is a message. */
+/** The type of an expression as known at parse time. */
 enum StaticType {
     BOOLEAN("a condition"),
     NUMBER("a number"),

@@ -1,9 +1,9 @@
 package io.epona.broker.selector;
 
 /**
- * A word of a selector.
+ * A token of a selector.
  *
- * @param text of a keyword in upper case, of a text without its quotes
+ * @param text keywords are in upper case, and strings without their quotes
  * @param position of its first character in the selector, counted from 1
  */
 record Token(Kind kind, String text, int position) {

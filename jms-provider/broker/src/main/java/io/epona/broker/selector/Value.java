@@ -3,14 +3,14 @@ package io.epona.broker.selector;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 
-/** A place for a value, filled again and again, so that evaluating allocates nothing. */
+/** A reusable holder of one value, so that evaluation allocates nothing. */
 final class Value {
     private ValueType type = ValueType.NULL;
-    /** Of a boolean (0 or 1), an int, a long. */
+    /** The value of a boolean (0 or 1), int or long. */
     private long integer;
-    /** Of a float, a double. */
+    /** The value of a float or double. */
     private double fraction;
-    /** Where the UTF-8 form of a text is. */
+    /** The UTF-8 bytes of a string. */
     private DirectBuffer text;
 
     private int textOffset;
@@ -28,7 +28,7 @@ final class Value {
         return type.isNumber();
     }
 
-    /** Whether it is the boolean true; false for whatever else it is. */
+    /** Whether the value is the boolean true; false for any other value or type. */
     boolean isTrue() {
         return type == ValueType.BOOLEAN && integer != 0;
     }
@@ -47,13 +47,13 @@ final class Value {
         integer = value ? 1 : 0;
     }
 
-    /** @param numberType INT or LONG; the value is cut to that */
+    /** @param numberType INT or LONG; the value is truncated to that type */
     void setInteger(ValueType numberType, long value) {
         type = numberType;
         integer = numberType == ValueType.INT ? (int) value : value;
     }
 
-    /** @param numberType FLOAT or DOUBLE; the value is rounded to that */
+    /** @param numberType FLOAT or DOUBLE; the value is rounded to that type */
     void setFraction(ValueType numberType, double value) {
         type = numberType;
         fraction = numberType == ValueType.FLOAT ? (float) value : value;
@@ -99,7 +99,7 @@ final class Value {
         return textLength;
     }
 
-    /** Whether two texts have the same characters. */
+    /** Whether two strings are equal. */
     boolean hasSameText(Value other) {
         if (textLength != other.textLength) {
             return false;
@@ -112,7 +112,7 @@ final class Value {
         return true;
     }
 
-    /** A copy, null for no value. */
+    /** A boxed copy, or null. */
     Object toObject() {
         return switch (type) {
             case NULL -> null;

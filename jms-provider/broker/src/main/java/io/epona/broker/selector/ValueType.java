@@ -1,8 +1,8 @@
 package io.epona.broker.selector;
 
-/** What a value is. Numbers stand in the order of Java's numeric promotion. */
+/** The runtime type of a selector value. Numeric types are in the order of Java's numeric promotion. */
 enum ValueType {
-    /** No value; of a condition: unknown. */
+    /** No value; for a condition, unknown. */
     NULL,
     BOOLEAN,
     TEXT,
@@ -15,7 +15,7 @@ enum ValueType {
         return compareTo(INT) >= 0;
     }
 
-    /** The type in which Java would calculate with two numbers of these types. */
+    /** The result of Java's binary numeric promotion. */
     static ValueType promoted(ValueType left, ValueType right) {
         return left.compareTo(right) >= 0 ? left : right;
     }

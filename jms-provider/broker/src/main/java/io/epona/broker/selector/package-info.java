@@ -1,6 +1,6 @@
 /**
- * Message selectors as section 3.8 of the Jakarta Messaging specification defines them: parsed once, evaluated on encoded
- * messages. Entry type: {@link io.epona.broker.selector.Selector}. A selector is confined to one thread, the broker's
- * event loop; nothing here knows queues or clients.
+ * Message selectors as defined in section 3.8 of the Jakarta Messaging specification, parsed once and evaluated on
+ * encoded messages. Start at {@link io.epona.broker.selector.Selector}. A selector is confined to the broker's event
+ * loop. The package is independent of dispatch and clients.
  */
 package io.epona.broker.selector;

@@ -10,15 +10,15 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** A branch of a distributed transaction, from its start to the answer that ends it. */
+/** An XA transaction branch, from its start until its completion is reported. */
 public final class Branch {
-    /** Where a branch is in its life. */
+    /** The lifecycle state of a branch. */
     public enum State {
-        /** Sessions work on it, or have ended their parts. */
+        /** Sessions are associated with the branch, or have ended their associations. */
         ACTIVE,
-        /** Its work is undone, and its transaction manager has not asked yet. */
+        /** The broker has rolled the branch back, and the transaction manager has not completed it yet. */
         ROLLED_BACK,
-        /** It waits for the decision, however long that takes. */
+        /** The branch waits for the commit or rollback decision, without a timeout. */
         PREPARED;
 
         boolean permits(State next) {
@@ -26,7 +26,7 @@ public final class Branch {
         }
     }
 
-    /** A part of the work: what a session did between a start and the end after it. */
+    /** The work of one session between an XA start and the following end. */
     record Part(long producerId, int number) {}
 
     private final BranchXid xid;
@@ -45,7 +45,7 @@ public final class Branch {
     private long position;
     private long recordedLength;
 
-    /** @param timeoutMs how long it may take until it is prepared, 0 for no limit */
+    /** @param timeoutMs the time allowed until the branch is prepared; 0 for no limit */
     public Branch(BranchXid xid, Origin origin, long timeoutMs, BranchWork work) {
         this.xid = xid;
         this.origin = origin;
@@ -79,13 +79,13 @@ public final class Branch {
 
     private void become(State next) {
         if (!state.permits(next)) {
-            throw new IllegalStateException("branch state: xid=" + xid + " from=" + state + " to=" + next);
+            throw new IllegalStateException("illegal XA branch transition: xid=" + xid + " from=" + state + " to=" + next);
         }
         state = next;
         stopTimer();
     }
 
-    /** Has something run when its time is over; at most one such thing is pending. */
+    /** Sets the branch's only timer, and cancels the previous one. */
     void startTimer(BrokerLoop.Timer newTimer) {
         stopTimer();
         timer = newTimer;
@@ -98,12 +98,12 @@ public final class Branch {
         }
     }
 
-    /** Whether the record of its prepare could name this session, too. */
+    /** Whether the prepare record has room for this session. */
     boolean hasRoomFor(BranchMember session) {
         return producers.size() < Protocol.MAX_GROUP_COUNT || involves(session.producerId());
     }
 
-    /** A session works on it from now on. */
+    /** Associates a session with the branch. */
     void enter(BranchMember session) {
         workers.add(session);
         producers.add(session.producerId());
@@ -116,7 +116,7 @@ public final class Branch {
         }
     }
 
-    /** Whether a session works on it at this moment. */
+    /** Whether any session is currently associated with the branch. */
     boolean isWorkedOn() {
         return !workers.isEmpty();
     }
@@ -137,7 +137,7 @@ public final class Branch {
         producers.add(producerId);
     }
 
-    /** Whether a session has worked on it. */
+    /** Whether a session has ever been associated with the branch. */
     boolean involves(long producerId) {
         return producers.contains(producerId);
     }
@@ -148,7 +148,6 @@ public final class Branch {
         return ids;
     }
 
-    /** Undoes its work. */
     void rollBack(int code, String reason, Returns returns) {
         become(State.ROLLED_BACK);
         rollbackCode = code;
@@ -156,7 +155,7 @@ public final class Branch {
         work.undo(returns);
     }
 
-    /** The XA code that says why it was rolled back. */
+    /** The XA code that gives the reason for the rollback. */
     int rollbackCode() {
         return rollbackCode;
     }
@@ -165,7 +164,7 @@ public final class Branch {
         return rollbackReason;
     }
 
-    /** @param branchNumber under which the journal speaks of it */
+    /** @param branchNumber identifies the branch in the journal */
     public void prepare(long branchNumber, long nowMs) {
         become(State.PREPARED);
         number = branchNumber;
@@ -180,12 +179,12 @@ public final class Branch {
         return preparedMs;
     }
 
-    /** Where what the journal last said of it begins: all from there on is needed. */
+    /** The position of the first of the branch's latest journal records. The journal must be kept from there on. */
     long position() {
         return position;
     }
 
-    /** How much of the log that takes, roughly. */
+    /** The approximate size of those records. */
     long recordedLength() {
         return recordedLength;
     }

@@ -5,10 +5,10 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * What a request about a branch comes to.
+ * The response to an XA request.
  *
- * @param code of {@link XAException}, or {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
- * @param text for people, empty if all is well
+ * @param code an {@link XAException} code, {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
+ * @param text a human-readable explanation; empty on success
  */
 public record BranchAnswer(int code, String text) {
     static final BranchAnswer OK = new BranchAnswer(XAResource.XA_OK, "");
@@ -23,7 +23,7 @@ public record BranchAnswer(int code, String text) {
         return new BranchAnswer(XAException.XA_RBROLLBACK, code.label() + " " + text);
     }
 
-    /** Why a branch was rolled back. */
+    /** Reports why a branch was rolled back. */
     static BranchAnswer rolledBack(Branch branch) {
         return new BranchAnswer(branch.rollbackCode(), branch.rollbackReason());
     }

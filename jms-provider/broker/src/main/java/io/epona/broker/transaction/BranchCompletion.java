@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends branches: prepares them, and does or undoes what they hold. Everything may be asked again, since an answer may have
- * been lost: outcomes are remembered. What an answer says is true once the last effect is durable.
+ * Prepares, commits and rolls back XA branches. Outcomes are remembered, so every request can be retried if its
+ * response was lost. A response is valid once the last effect is durable.
  */
 public final class BranchCompletion {
     private static final Logger LOGGER = LoggerFactory.getLogger(BranchCompletion.class);
@@ -50,7 +50,7 @@ public final class BranchCompletion {
         this.effects = new BranchEffects(space.stores().effects());
     }
 
-    /** @param parts how many parts the client knows that the branch has */
+    /** @param parts how many parts the branch has according to the client */
     public BranchAnswer complete(BranchVerb verb, BranchXid xid, long parts) {
         Branch branch = store.find(xid);
         return switch (verb) {
@@ -62,11 +62,11 @@ public final class BranchCompletion {
             case DEAD_LETTER -> branch == null ? rolledBackBefore(xid) : deadLetter(branch);
             case OPERATOR_COMMIT -> branch == null ? decidedBefore(xid, true) : operatorCommit(branch);
             case OPERATOR_ROLLBACK -> branch == null ? decidedBefore(xid, false) : operatorRollBack(branch);
-            default -> throw new ViolationException(ErrorCode.MALFORMED_FRAME, "no such verb: verb=" + verb);
+            default -> throw new ViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA verb: verb=" + verb);
         };
     }
 
-    /** Whether a branch may still be prepared, but for a destination that it has sent to and that takes nothing in now. */
+    /** Whether preparing the branch must wait for a destination that is paused or full. */
     public boolean shouldWait(BranchVerb verb, BranchXid xid) {
         Branch branch = store.find(xid);
         boolean isToBePrepared = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
@@ -107,7 +107,7 @@ public final class BranchCompletion {
         return outcome.isHeuristic() ? heuristic(outcome) : BranchAnswer.OK;
     }
 
-    /** An operator asks again, or has come too late: all is well if the branch ended as it was to end. */
+    /** Answers an operator's repeated or late request, which succeeds if the branch ended as requested. */
     private BranchAnswer decidedBefore(BranchXid xid, boolean isCommitWanted) {
         BranchOutcomes.Entry outcome = store.outcomes().find(xid);
         if (outcome == null) {
@@ -115,7 +115,7 @@ public final class BranchCompletion {
         } else if (outcome.isCommitted() == isCommitWanted) {
             return BranchAnswer.OK;
         }
-        return BranchAnswer.protocol("branch has ended otherwise: xid=" + xid + " outcome=" + outcome.outcome());
+        return BranchAnswer.protocol("branch completed with a different outcome: xid=" + xid + " outcome=" + outcome.outcome());
     }
 
     private static BranchAnswer heuristic(BranchOutcomes.Entry outcome) {
@@ -148,23 +148,23 @@ public final class BranchCompletion {
         return BranchAnswer.OK;
     }
 
-    /** Whether what it has sent and is in memory can be written now, however short segments are. */
+    /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
     private boolean hasRoom(Branch branch) {
         return space.throttle().hasRoomFor(branch.work().memoryLength());
     }
 
-    /** Why a branch cannot end well now, null if it can. */
+    /** The response if the branch cannot be prepared or committed now, otherwise null. */
     private BranchAnswer obstacle(Branch branch, long parts) {
         if (branch.is(Branch.State.ROLLED_BACK)) {
             return endRolledBack(branch);
         } else if (branch.isWorkedOn()) {
-            return BranchAnswer.protocol("a session works on the branch: xid=" + branch.xid());
+            return BranchAnswer.protocol("a session is still associated with the branch: xid=" + branch.xid());
         } else if (branch.partCount() < parts) {
             String counts = "expected=" + parts + " received=" + branch.partCount();
             return new BranchAnswer(XAException.XA_RETRY, "parts of the branch are missing: " + counts);
         } else if (branch.work().goneTarget() != null) {
             String gone = branch.work().goneTarget().describe();
-            branches.rollBack(branch, XAException.XA_RBROLLBACK, "destination of a send is gone: " + gone);
+            branches.rollBack(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
             return endRolledBack(branch);
         }
         Intake closed = branch.work().obstacle();
@@ -180,7 +180,7 @@ public final class BranchCompletion {
         return BranchAnswer.rolledBack(branch);
     }
 
-    /** The answer says it all; the outcome is kept in case that it is lost. */
+    /** Completes a branch without a journal record. The outcome is kept in memory in case the response is lost. */
     private void end(Branch branch, BranchOutcome outcome, boolean isReadOnly) {
         store.remove(branch);
         store.outcomes().putVolatile(branch.xid(), outcome, isReadOnly, store.nowMs());
@@ -210,16 +210,16 @@ public final class BranchCompletion {
         } else if (!branch.is(Branch.State.PREPARED)) {
             return BranchAnswer.protocol("branch is not prepared: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
-            // It stays prepared, and its transaction manager asks again.
+            // The branch stays prepared, and the transaction manager retries.
             return new BranchAnswer(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());
         }
         apply(branch, BranchOutcome.COMMITTED);
         return BranchAnswer.OK;
     }
 
-    /** Its messages become visible, and what it consumed is removed, in one group with the outcome. */
+    /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
     private void apply(Branch branch, BranchOutcome outcome) {
-        // A destination that is made now, since it was deleted by force, is a group of its own.
+        // Route first: recreating a force-deleted destination writes a record group of its own.
         Queue<Target> targets = new ArrayDeque<>();
         branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
         List<LargeCommit> larges = branch.work().larges().stream()
@@ -241,7 +241,7 @@ public final class BranchCompletion {
         space.stores().effects().messagesRemoved(queue.number(), removed, false);
     }
 
-    /** Where a message goes; nowhere if its destination has been deleted by force since it was accepted. */
+    /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
     private Target route(StoredMessage message, BranchWork.Send send) {
         Target target = send.target();
         try {
@@ -264,18 +264,19 @@ public final class BranchCompletion {
 
     private BranchAnswer rollBack(Branch branch) {
         if (branch.isWorkedOn()) {
-            return BranchAnswer.protocol("a session works on the branch: xid=" + branch.xid());
+            return BranchAnswer.protocol("a session is still associated with the branch: xid=" + branch.xid());
         }
         undo(branch, BranchOutcome.ROLLED_BACK);
         return BranchAnswer.OK;
     }
 
     /**
-     * Undoes what a branch did. The messages that a prepared one had consumed are handed out when its rollback is durable.
+     * Rolls a branch back. The messages that a prepared branch consumed are redelivered only once the rollback is
+     * durable.
      *
-     * <p>Otherwise: 1. A client gets one of them. 2. The broker crashes, and the branch is prepared again, with the message.
-     * 3. The client returns and says that it holds the message, which a branch of its own seems to confirm. 4. The branch is
-     * rolled back once more, and the message goes to another client, too.
+     * <p>Otherwise: 1. A client receives one of them. 2. The broker crashes, and recovers the branch as prepared, with
+     * the message. 3. The client resumes and claims the message, which one of its own branches seems to confirm. 4. The
+     * branch is rolled back again, and the message also goes to another client.
      */
     private void undo(Branch branch, BranchOutcome outcome) {
         List<MessageQueue> queues = List.copyOf(branch.work().consumed().keySet());
@@ -289,7 +290,7 @@ public final class BranchCompletion {
         }
     }
 
-    /** Nobody knows how its transaction ended: what it has sent goes to where messages are given up. */
+    /** Dead-letters the sends of a branch whose outcome nobody knows. */
     private BranchAnswer deadLetter(Branch branch) {
         if (!branch.is(Branch.State.PREPARED) || !branch.work().consumed().isEmpty()) {
             return BranchAnswer.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
@@ -307,7 +308,7 @@ public final class BranchCompletion {
         if (store.outcomes().find(xid) == null) {
             return store.find(xid) == null
                     ? BranchAnswer.UNKNOWN
-                    : BranchAnswer.protocol("branch has not ended: xid=" + xid);
+                    : BranchAnswer.protocol("branch is not completed: xid=" + xid);
         }
         store.outcomes().remove(xid);
         effects.forgotten(xid);
@@ -321,7 +322,7 @@ public final class BranchCompletion {
             return BranchAnswer.protocol(space.throttle().describeFullDisk());
         }
         LOGGER.warn(
-                "operator commits: xid={} clientId={}",
+                "heuristic commit by operator: xid={} clientId={}",
                 branch.xid(),
                 branch.origin().clientId());
         apply(branch, BranchOutcome.HEURISTICALLY_COMMITTED);
@@ -330,7 +331,7 @@ public final class BranchCompletion {
 
     private BranchAnswer operatorRollBack(Branch branch) {
         LOGGER.warn(
-                "operator rolls back: xid={} state={} clientId={}",
+                "rollback by operator: xid={} state={} clientId={}",
                 branch.xid(),
                 branch.state(),
                 branch.origin().clientId());

@@ -2,25 +2,25 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.destination.Sender;
 
-/** A session, as the branches see it on which it works. */
+/** A session, as seen by the XA branches that it is associated with. */
 public interface BranchMember {
     long producerId();
 
-    /** Who sends what it adds to a branch. */
+    /** The sender of the session's messages. */
     Sender sender();
 
-    /** What it has sent since it began to work on the branch. */
+    /** The session's sends since it was associated with the branch. */
     Transaction transaction();
 
-    /** What it works on, null if nothing. */
+    /** The current association, or null. */
     Branches.Association association();
 
-    /** It works on something else from now on; null for nothing. */
+    /** Replaces the association; null for none. */
     void associate(Branches.Association association);
 
-    /** Hands messages that it has in flight over to a branch. */
+    /** Transfers in-flight messages to a branch. */
     void take(Range range, BranchWork work);
 
-    /** Returns messages that the application has seen. */
+    /** Requeues messages that were delivered to the application. */
     void giveBack(Range range);
 }

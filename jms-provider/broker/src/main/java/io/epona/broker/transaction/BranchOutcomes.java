@@ -13,21 +13,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How branches of distributed transactions ended, for transaction managers that ask again because an answer was lost.
- * Ordinary outcomes are kept for a time, and no more than a limit, beyond which the oldest go first. Heuristic ones,
- * which an operator decided, are kept until somebody says that they may be forgotten.
+ * The outcomes of completed XA branches, for transaction managers that retry after a lost response. Ordinary outcomes
+ * are kept for a retention time and up to a limit, beyond which the oldest are evicted. Heuristic outcomes, which an
+ * operator decided, are kept until they are explicitly forgotten.
  */
 public final class BranchOutcomes {
-    /** About the length of an outcome in the log. */
+    /** The approximate size of an outcome record. */
     private static final int RECORD_LENGTH = 128;
 
     private static final long NOWHERE = Long.MAX_VALUE;
 
-    /** In the order in which the branches ended. */
+    /** In completion order. */
     private final Map<BranchXid, Entry> ordinary = new LinkedHashMap<>();
 
     private final Map<BranchXid, Entry> heuristic = new LinkedHashMap<>();
-    /** Outcomes that are in the journal, in the order of their positions there. */
+    /** The journaled outcomes, in position order. */
     private final Set<Entry> recorded = new LinkedHashSet<>();
 
     private final int limit;
@@ -35,7 +35,7 @@ public final class BranchOutcomes {
     private boolean isRecovered;
 
     /**
-     * @param limit of ordinary outcomes
+     * @param limit the maximum number of ordinary outcomes
      * @param retentionMs how long ordinary outcomes are kept
      */
     BranchOutcomes(int limit, long retentionMs) {
@@ -43,7 +43,7 @@ public final class BranchOutcomes {
         this.retentionMs = retentionMs;
     }
 
-    /** How one branch ended. */
+    /** The outcome of one branch. */
     public static final class Entry {
         private final BranchXid xid;
         private final BranchOutcome outcome;
@@ -67,7 +67,7 @@ public final class BranchOutcomes {
             return outcome;
         }
 
-        /** Whether the branch had done nothing when it was to be prepared, so that there was nothing to decide. */
+        /** Whether the branch had done no work when it was prepared. */
         boolean isReadOnly() {
             return isReadOnly;
         }
@@ -92,14 +92,14 @@ public final class BranchOutcomes {
         return entry == null ? heuristic.get(xid) : entry;
     }
 
-    /** Notes an outcome that is in the journal, at a position. */
+    /** Adds an outcome that is journaled at a position. */
     public void put(BranchXid xid, BranchOutcome outcome, long completedMs, long position) {
         put(new Entry(xid, outcome, false, completedMs, position));
     }
 
     /**
-     * Notes an outcome that the journal does not know, so that it is forgotten with a restart. The broker then answers
-     * that there is no such branch, from which a transaction manager concludes the same.
+     * Adds an outcome that is not journaled, and is lost on restart. The broker then reports an unknown branch, from
+     * which a transaction manager draws the same conclusion.
      */
     void putVolatile(BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long nowMs) {
         put(new Entry(xid, outcome, isReadOnly, nowMs, NOWHERE));
@@ -115,9 +115,9 @@ public final class BranchOutcomes {
     }
 
     private void expire(long nowMs) {
-        // 1. Reclaim copies an old outcome to the end of the log, behind younger ones.
-        // 2. Recovery reads it last, so that it looks like the youngest until all are sorted.
-        // 3. With no room but for the limit, a younger one would have to go in its place.
+        // Recovery allows twice the limit. Otherwise: 1. Compaction copies an old outcome to the end of the journal,
+        // after newer ones. 2. Recovery reads it last, so it looks newest until all are sorted. 3. A newer outcome is
+        // evicted in its place.
         int room = isRecovered ? limit : 2 * limit;
         for (Iterator<Entry> each = ordinary.values().iterator(); each.hasNext(); ) {
             Entry oldest = each.next();
@@ -129,7 +129,7 @@ public final class BranchOutcomes {
         }
     }
 
-    /** The journal has been read: sorts the outcomes by age, and drops those that are too old or too many. */
+    /** Ends recovery: sorts the outcomes by age, and drops those beyond the retention time or the limit. */
     public void finishRecovery(long nowMs) {
         List<Entry> inOrder = new ArrayList<>(ordinary.values());
         inOrder.sort(Comparator.comparingLong(Entry::completedMs));
@@ -147,24 +147,24 @@ public final class BranchOutcomes {
         recorded.remove(entry);
     }
 
-    /** Outcomes that are in the journal, in the order of their positions there. */
+    /** The journaled outcomes, in position order. */
     Set<Entry> recorded() {
         return Collections.unmodifiableSet(recorded);
     }
 
-    /** About the length of the recorded outcomes in the log. */
+    /** The approximate size of the journaled outcomes. */
     long recordedLength() {
         return (long) recorded.size() * RECORD_LENGTH;
     }
 
-    /** The first outcome that the journal has only before a position, null if there is none. */
+    /** The first outcome whose latest record lies before a position, or null. */
     Entry firstBefore(long position, long nowMs) {
         expire(nowMs);
         Entry first = recorded.isEmpty() ? null : recorded.iterator().next();
         return first == null || first.position >= position ? null : first;
     }
 
-    /** An outcome was copied to the end of the log, behind all others. */
+    /** Called when an outcome has been rewritten at the end of the journal. */
     void recordedAgain(Entry entry, long position) {
         recorded.remove(entry);
         entry.position = position;

@@ -22,17 +22,17 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The branches that there are, and how others ended: what the journal says of them is restored here, and said again when
- * the log is cut or a checkpoint is written.
+ * The open XA branches and the outcomes of completed ones. They are restored from the journal, and rewritten for
+ * compaction and checkpoints.
  */
 public final class BranchStore implements Recorded {
-    /** Of a branch, roughly. */
+    /** The approximate size of a branch's final record. */
     private static final int LAST_RECORD_LENGTH = 256;
 
     private static final int LENGTH_AS_ONE = 1024;
 
     private final Map<BranchXid, Branch> byXid = new HashMap<>();
-    /** Those that the journal speaks of, in the order of the places where it does. */
+    /** The journaled branches, in position order. */
     private final Set<Branch> recorded = new LinkedHashSet<>();
 
     private long recordedLength;
@@ -50,7 +50,7 @@ public final class BranchStore implements Recorded {
         this.clock = clock;
     }
 
-    /** The branch with this id, null if there is none or it has ended. */
+    /** The branch with this id, or null if it is unknown or completed. */
     public Branch find(BranchXid xid) {
         return byXid.get(xid);
     }
@@ -59,7 +59,10 @@ public final class BranchStore implements Recorded {
         return byXid.values();
     }
 
-    /** Counts the branches against the heap budget, with the entries that their commits add: those cannot be rejected. */
+    /**
+     * Counts the branches against the heap budget, with the entries that their commits add: a commit cannot be
+     * rejected.
+     */
     public void count(HeapBudget.Tally tally) {
         for (Branch branch : byXid.values()) {
             tally.addClient(HeapSizes.BRANCH);
@@ -86,10 +89,10 @@ public final class BranchStore implements Recorded {
         }
     }
 
-    /** Notes where the journal says that a branch is prepared: from one effect to another. */
+    /** Records the positions of the first and last effect of a branch's prepare. */
     public void recordedAt(Branch branch, long first, long last) {
         leaveRecorded(branch);
-        // The records of a checkpoint have no positions that would tell their length.
+        // Checkpoint records have no positions from which their size could be derived.
         branch.recordedAt(first, Math.max(last - first, branch.work().memoryLength()) + LAST_RECORD_LENGTH);
         recorded.add(branch);
         recordedLength += branch.recordedLength();
@@ -112,7 +115,7 @@ public final class BranchStore implements Recorded {
         return clock.time();
     }
 
-    /** Whether a branch on which a session has worked holds a message. */
+    /** Whether any branch that involves this session has consumed the message. */
     boolean holds(long producerId, MessageQueue queue, long messageNumber) {
         for (Branch branch : byXid.values()) {
             if (branch.involves(producerId) && branch.work().holds(queue, messageNumber)) {
@@ -122,7 +125,7 @@ public final class BranchStore implements Recorded {
         return false;
     }
 
-    /** How many messages prepared branches are going to send to a queue. */
+    /** How many messages prepared branches will add to a queue when they commit. */
     public long countPreparedFor(MessageQueue queue, Publisher publisher) {
         long[] count = {0};
         for (Branch branch : recorded) {
@@ -140,17 +143,17 @@ public final class BranchStore implements Recorded {
         return count[0];
     }
 
-    /** Has somebody told of each branch that is prepared from now on. */
+    /** Sets the listener for newly prepared branches. */
     public void onPrepared(Consumer<Branch> newOnPrepared) {
         onPrepared = newOnPrepared;
     }
 
-    /** A branch is prepared, and that is written down. */
+    /** Notifies the listener of a branch whose prepare has been journaled. */
     void tellPrepared(Branch branch) {
         onPrepared.accept(branch);
     }
 
-    /** Writes to the journal that a branch is prepared, and all that it would do. */
+    /** Journals a branch's sends and acknowledgements, and its prepare. */
     void recordPrepared(Branch branch, EffectWriter effects) {
         writePrepared(branch, new BranchEffects(effects));
         recordedAt(branch, effects.groupPosition(), effects.lastPosition());
@@ -185,7 +188,7 @@ public final class BranchStore implements Recorded {
         return statements;
     }
 
-    /** As {@link Recorded#recordAgain}; long branches count as several. */
+    /** See {@link Recorded#recordAgain}. A large branch counts several times against the limit. */
     @Override
     public boolean recordAgain(long position, EffectWriter effects, int limit) {
         int left = limit;
@@ -215,7 +218,7 @@ public final class BranchStore implements Recorded {
         new BranchEffects(to).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
     }
 
-    /** Adds what the branches have sent and consumed. */
+    /** Adds the branches' sent and consumed messages to the audit. */
     public void audit(StateAudit audit) {
         byXid.values().forEach(branch -> branch.work().audit(audit));
     }

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the parts of a branch have done so far: the messages that they sent, which are in memory or in the journal and
- * invisible, and those that they consumed, which stay locked in their queues.
+ * The uncommitted work of an XA branch: its sends, which are invisible in memory or in the journal, and the messages
+ * that it consumed, which stay locked in their queues.
  */
 public final class BranchWork {
     private final MessageMemory memory;
@@ -31,7 +31,7 @@ public final class BranchWork {
     private final NioBuffer content = new NioBuffer();
     private final LongArrayList slots = new LongArrayList();
     private final List<Send> sends = new ArrayList<>();
-    /** What was sent behind that, and was too much for memory. */
+    /** Later sends that did not fit in memory. */
     private final List<Large> larges = new ArrayList<>();
 
     private final Map<MessageQueue, LockedMessages> consumed = new LinkedHashMap<>();
@@ -46,30 +46,30 @@ public final class BranchWork {
     }
 
     /**
-     * Where a message came from and goes to.
+     * The target and sender of a message.
      *
-     * @param target null if it is to be found anew, as after a restart
+     * @param target null if it must be resolved again, as after a restart
      * @param sender null until recovery has read who prepared the branch
      */
     public record Send(Target target, Sender sender) {}
 
-    /** What a session has sent that is in the journal. */
+    /** One session's sends that are in the journal. */
     record Large(LargeTransaction transaction, Sender sender) {}
 
-    /** Does something with a message that was sent; the message is valid until it returns. */
+    /** A callback for sent messages. The message is valid only during the call. */
     interface SentVisitor {
         void onSent(StoredMessage message, Send send);
     }
 
-    /** Takes over a slot of the memory. */
+    /** Takes ownership of a message's memory slot. */
     public void addSent(long slot, Send send) {
-        assert larges.isEmpty() : "what is in the journal comes last";
+        assert larges.isEmpty() : "in-memory sends must precede journaled sends";
         slots.addLong(slot);
         sends.add(send);
         memoryLength += memory.length(slot);
     }
 
-    /** Takes over what is in the journal. From then on nothing must be added that is in memory. */
+    /** Takes ownership of journaled sends. No in-memory send may be added afterwards. */
     public void addLarge(LargeTransaction transaction, Sender sender) {
         larges.add(new Large(transaction, sender));
     }
@@ -83,7 +83,7 @@ public final class BranchWork {
         return fanOutBytes;
     }
 
-    /** Recovery has read whose branch it is, which subscriptions with {@code noLocal} ask at the commit. */
+    /** Sets the recovered sender, which {@code noLocal} subscriptions need at commit. */
     public void restoreSender(Sender sender) {
         Send send = new Send(null, sender);
         sends.replaceAll(unknown -> send);
@@ -93,24 +93,24 @@ public final class BranchWork {
         return !larges.isEmpty();
     }
 
-    /** In the order in which they were added, behind all that is in memory. */
+    /** The journaled sends in order. They follow all in-memory sends. */
     List<Large> larges() {
         return larges;
     }
 
-    /** The message's group waits from now on: no other transaction may overtake this one, which can still roll back. */
+    /** Also blocks the message's group: no other transaction may overtake this one, which can still roll back. */
     public void addConsumed(MessageQueue queue, EntryChunk chunk, int index) {
         consumed.computeIfAbsent(queue, key -> new LockedMessages()).add(chunk, index);
         hasGroups |= chunk.group(index) != EntryGroup.NONE;
         chunk.holdGroup(index);
     }
 
-    /** A session works on the branch again, and its consumers may go on with the groups of what was consumed. */
+    /** Lets a session that resumes the branch continue with the groups of the consumed messages. */
     void resumeGroups(Object session) {
         forEachIfGrouped((chunk, index) -> chunk.resumeGroup(index, session));
     }
 
-    /** A session has left the branch, so the groups wait again. */
+    /** Blocks the groups again when a session leaves the branch. */
     void holdGroups() {
         forEachIfGrouped(EntryChunk::holdGroup);
     }
@@ -133,12 +133,12 @@ public final class BranchWork {
         return count;
     }
 
-    /** Bytes of the messages sent that are in memory. */
+    /** The total size of the in-memory sends. */
     long memoryLength() {
         return memoryLength;
     }
 
-    /** A destination of it that is gone by now, null if there is none. */
+    /** A target that has been deleted since the send, or null. */
     Target goneTarget() {
         for (Send send : sends) {
             if (send.target() != null && send.target().isGone()) {
@@ -153,7 +153,7 @@ public final class BranchWork {
         return null;
     }
 
-    /** What keeps messages of it out of their destination now; null for nothing. */
+    /** The closed gate of one of the branch's destinations, or null. */
     Intake obstacle() {
         Set<Target> targets = new LinkedHashSet<>();
         sends.forEach(send -> targets.add(send.target()));
@@ -175,7 +175,7 @@ public final class BranchWork {
         return messages != null && messages.contains(messageNumber);
     }
 
-    /** Shows what is in memory. */
+    /** Visits the in-memory sends. */
     void forEachSent(SentVisitor visitor) {
         for (int i = 0; i < slots.size(); i++) {
             long slot = slots.getLong(i);
@@ -184,13 +184,13 @@ public final class BranchWork {
         }
     }
 
-    /** What was consumed and is still there, by queue: one that is gone has taken its messages with it. */
+    /** The consumed messages by queue, excluding queues that have been deleted. */
     Map<MessageQueue, LockedMessages> consumed() {
         consumed.keySet().removeIf(MessageQueue::isDiscarded);
         return consumed;
     }
 
-    /** It has taken effect, or what was consumed has been given back. */
+    /** Releases all resources after the work was committed, or the consumed messages were requeued. */
     public void clear() {
         for (int i = 0; i < slots.size(); i++) {
             memory.release(slots.getLong(i));
@@ -204,7 +204,7 @@ public final class BranchWork {
         fanOutBytes = 0;
     }
 
-    /** Nothing of it takes effect. */
+    /** Requeues the consumed messages and discards the sends. */
     void undo(Returns returns) {
         consumed().forEach(returns::putBack);
         clear();

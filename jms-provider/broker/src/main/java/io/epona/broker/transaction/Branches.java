@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How sessions work on branches of distributed transactions. Between a start and an end all that a session sends and
- * consumes belongs to the branch; the end hands it over, and from then on it does not depend on the session any more, but
- * for one thing: if the session is lost before the branch is prepared, the branch is rolled back.
+ * Handles XA start and end, which associate sessions with branches. Everything that a session sends and consumes
+ * between the two belongs to the branch, and is transferred to it at the end. The branch is then independent of the
+ * session, except that it is rolled back if the session is lost before the prepare.
  */
 public final class Branches {
     private static final Logger LOGGER = LoggerFactory.getLogger(Branches.class);
@@ -43,21 +43,21 @@ public final class Branches {
     }
 
     /**
-     * What a session works on.
+     * A session's association with a branch.
      *
-     * @param branch null if the branch has ended and what the session does is a repetition
-     * @param isRepetition whether the branch has this part already, so that it is to be dropped
+     * @param branch null if the branch has completed and the session is replaying its work
+     * @param isRepetition whether the branch already has this part, which is therefore discarded
      */
     public record Association(BranchXid xid, Branch branch, Branch.Part part, boolean isRepetition) {}
 
-    /** A session begins to work on a branch. */
+    /** An XA start request. */
     public record Start(BranchXid xid, int part, BranchStart kind, long timeoutMs) {}
 
     /**
-     * A session ceases to work on a branch.
+     * An XA end request.
      *
-     * @param isDoomed whether the client knows that something it consumed went to others
-     * @param ranges of deliveries that it consumed
+     * @param isDoomed whether the client knows that a message it consumed was redelivered to another consumer
+     * @param ranges the consumed deliveries
      */
     public record End(
             BranchXid xid, int part, BranchEnd kind, boolean isDoomed, long sendCount, Iterable<Range> ranges) {}
@@ -71,7 +71,7 @@ public final class Branches {
         if (former != null) {
             leave(session);
             if (former.branch() != null && former.branch().is(Branch.State.ACTIVE)) {
-                rollBack(former.branch(), XAException.XA_RBPROTO, "its session has started something else");
+                rollBack(former.branch(), XAException.XA_RBPROTO, "session started another branch");
             }
         }
         Branch branch = store.find(start.xid());
@@ -79,7 +79,7 @@ public final class Branches {
             case BEGIN -> begin(session, start, branch);
             case JOIN, RESUME -> join(session, start, branch);
             case REPLAY -> replay(session, start, branch);
-            default -> throw new ViolationException(ErrorCode.MALFORMED_FRAME, "no such start: kind=" + start.kind());
+            default -> throw new ViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA start kind: kind=" + start.kind());
         };
     }
 
@@ -92,7 +92,8 @@ public final class Branches {
         try {
             space.throttle().heap().charge(HeapBudget.Use.CLIENT, HeapSizes.BRANCH);
         } catch (RefusedException e) {
-            // A client may go on without waiting for this answer: its work is dropped, and the branch stays unknown.
+            // A client may continue without awaiting this response. Its work is discarded, and the branch stays
+            // unknown.
             session.associate(new Association(start.xid(), null, part(session, start.part()), true));
             return new BranchAnswer(XAException.XAER_RMERR, e.code().label() + " " + e.getMessage());
         }
@@ -112,7 +113,7 @@ public final class Branches {
         return BranchAnswer.OK;
     }
 
-    /** A resuming client says again what it did before its connection was lost, whether it is known or not. */
+    /** A resuming client replays the work from before it was disconnected, whether or not the broker has it. */
     private BranchAnswer replay(BranchMember session, Start start, Branch known) {
         if (known == null && store.outcomes().find(start.xid()) != null) {
             session.associate(new Association(start.xid(), null, part(session, start.part()), true));
@@ -155,7 +156,7 @@ public final class Branches {
         }
     }
 
-    /** Undoes what was not prepared, though the transaction manager has not asked for it. */
+    /** Rolls back an unprepared branch without a request from the transaction manager. */
     void rollBack(Branch branch, int code, String reason) {
         LOGGER.warn(
                 "transaction rolled back: xid={} reason={} clientId={} connection={} startedMs={}",
@@ -167,7 +168,7 @@ public final class Branches {
         undo(branch, code, reason);
     }
 
-    /** That it was undone is remembered for the transaction manager, which still has to end it. */
+    /** The branch is kept for the transaction manager, which still has to complete it. */
     private void undo(Branch branch, int code, String reason) {
         branch.rollBack(code, reason, returns);
         branch.startTimer(loop.schedule(settings.transactions().outcomeRetentionMs(), () -> store.remove(branch)));
@@ -182,7 +183,7 @@ public final class Branches {
         leave(session);
         BranchAnswer answer = BranchAnswer.OK;
         if (branch == null || branch.is(Branch.State.PREPARED) || association.isRepetition()) {
-            // What it did is known: it was handed over before the connection was lost.
+            // The branch already has this work, transferred before the client was disconnected.
             giveBack(session, end);
         } else if (branch.is(Branch.State.ROLLED_BACK)) {
             giveBack(session, end);
@@ -209,7 +210,7 @@ public final class Branches {
         }
         return branch.hasPart(part(session, end.part()))
                 ? BranchAnswer.OK
-                : BranchAnswer.protocol("session does not work on this branch: xid=" + end.xid());
+                : BranchAnswer.protocol("session is not associated with the branch: xid=" + end.xid());
     }
 
     private static void giveBack(BranchMember session, End end) {
@@ -231,9 +232,9 @@ public final class Branches {
             return refuse(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "sends are missing: " + counts);
         } else if (sends.goneTarget() != null) {
             String gone = sends.goneTarget().describe();
-            return refuse(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send is gone: " + gone);
+            return refuse(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
         } else if (end.isDoomed()) {
-            return refuse(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "a message of it went to another consumer");
+            return refuse(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "a consumed message was redelivered to another consumer");
         }
         long length = branch.work().memoryLength() + sends.memoryLength();
         if (sends.isInMemory()
@@ -255,7 +256,7 @@ public final class Branches {
         return answer;
     }
 
-    /** A session does not work on its branch any more. */
+    /** Ends a session's association with its branch. */
     private static void leave(BranchMember session) {
         Association association = session.association();
         session.associate(null);
@@ -264,7 +265,7 @@ public final class Branches {
         }
     }
 
-    /** A session comes back on a new socket: it says again what it has not handed over. */
+    /** Called when a session resumes on a new socket. It then replays the work that it has not transferred. */
     public void onReopened(BranchMember session) {
         Association association = session.association();
         leave(session);
@@ -274,17 +275,17 @@ public final class Branches {
         }
     }
 
-    /** A session has ended, and can hand over nothing any more. */
+    /** Called when a session has closed. Rolls back the unprepared branches that involve it. */
     public void onEnded(BranchMember session) {
         leave(session);
         for (Branch branch : store.all().toArray(new Branch[0])) {
             if (branch.is(Branch.State.ACTIVE) && branch.involves(session.producerId())) {
-                rollBack(branch, XAException.XA_RBCOMMFAIL, "the connection of a session that worked on it has ended");
+                rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
             }
         }
     }
 
-    /** Whether a branch that the session has worked on holds a message which the session takes for its own. */
+    /** Whether a message that the session claims to hold was consumed by a branch that involves the session. */
     public boolean holds(BranchMember session, MessageQueue queue, long messageNumber) {
         return store.holds(session.producerId(), queue, messageNumber);
     }

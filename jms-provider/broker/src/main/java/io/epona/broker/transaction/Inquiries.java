@@ -27,22 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks how transactions ended whose messages are prepared and which nobody decides: by a message to the queue of their group,
- * from which any process of the group takes it. Who does not know gives it back, and it comes again later, as any message does.
- * A question that is lost, for example purged or dead-lettered, is asked again. Branches of other transaction managers are not
- * asked about. Event loop only.
+ * Requests the outcome of checked transactions that stay prepared and undecided. Each check request is a message to the
+ * queue of the transaction's group, from which any process of the group consumes it. A checker that does not know the
+ * outcome requeues the request, which is redelivered later like any message. A lost request, for example a purged or
+ * dead-lettered one, is sent again. Branches of other transaction managers are not checked. Event loop only.
  */
 public final class Inquiries {
     private static final Logger LOGGER = LoggerFactory.getLogger(Inquiries.class);
 
-    /** The properties of a queue of questions, unless it has others. The checker decides when to give up. */
+    /** The default properties of a check queue. The checker decides when to stop retrying. */
     private static final Map<String, String> BACKOFF = Map.of(
             "maxDeliveries", "0",
             "redeliveryDelayMs", "5000",
             "redeliveryBackoff", "2",
             "maxRedeliveryDelayMs", "3600000");
 
-    /** How often the broker looks for undecided transactions whose question is lost. */
+    /** How often the broker looks for undecided transactions whose check request is lost. */
     private static final long SWEEP_MS = 60_000;
 
     private static final long ROOM_PAUSE_MS = 1_000;
@@ -56,14 +56,14 @@ public final class Inquiries {
     private final State state;
     private final OwnMessage message = new OwnMessage();
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::ms));
-    /** Branches whose question was sent; the sweep removes those that are decided. */
+    /** Branches whose check request was sent. The sweep removes the decided ones. */
     private final Set<Branch> asked = new LinkedHashSet<>();
 
     private BrokerLoop.Timer timer;
     private long timerMs;
     private boolean isSweepScheduled;
 
-    /** What it works on. */
+    /** The broker state that sending check requests needs. */
     public record State(Destinations destinations, Publisher publisher, Producers producers, EffectWriter effects) {}
 
     private record Due(long ms, Branch branch) {}
@@ -76,7 +76,7 @@ public final class Inquiries {
         this.state = state;
     }
 
-    /** The broker begins to serve: transactions may have been left undecided before. */
+    /** Called when the broker starts serving. Picks up the transactions that were left undecided. */
     public void begin() {
         store.onPrepared(this::add);
         for (Branch branch : store.all()) {
@@ -89,14 +89,16 @@ public final class Inquiries {
         sweep();
     }
 
-    /** A group whose queue is empty has no question left, in flight or delayed, so its undecided transactions need new ones. */
+    /**
+     * An empty check queue has no request in flight or delayed, so the group's undecided transactions need new ones.
+     */
     private void sweep() {
         isSweepScheduled = false;
         asked.removeIf(branch -> store.find(branch.xid()) != branch);
         for (Branch branch : List.copyOf(asked)) {
             MessageQueue queue = state.destinations().findQueue(queueOf(branch));
             if (queue == null || queue.messageCount() == 0) {
-                LOGGER.warn("question about an undecided transaction is lost, asking again: xid={}", branch.xid());
+                LOGGER.warn("check request for an undecided transaction was lost, resending: xid={}", branch.xid());
                 asked.remove(branch);
                 add(clock.time(), branch);
             } else if (!throttle.isDiskFull()) {
@@ -117,7 +119,7 @@ public final class Inquiries {
         return Inquiry.queueOf(new String(branch.xid().getBranchQualifier(), StandardCharsets.UTF_8));
     }
 
-    /** The queue mostly exists before the first question, without properties: the checker's consumer has created it. */
+    /** The checker's consumer has usually created the queue already, without properties. */
     private void configure(MessageQueue queue) {
         Map<String, String> own =
                 state.destinations().properties(queue.name(), false).values();
@@ -159,7 +161,7 @@ public final class Inquiries {
         while (!due.isEmpty() && due.peek().ms() <= nowMs) {
             Branch branch = due.poll().branch();
             if (store.find(branch.xid()) != branch) {
-                // Most are decided by the time.
+                // Most transactions are decided by now.
                 continue;
             } else if (throttle.isDiskFull() || !throttle.hasRoomFor(ROOM) || !ask(branch, nowMs)) {
                 due.add(new Due(nowMs + ROOM_PAUSE_MS, branch));
@@ -181,10 +183,10 @@ public final class Inquiries {
             Origin origin = new Origin(branch.number(), ASKED);
             state.publisher().publish(target, message.encode(question(branch), nowMs), null, origin, true);
             state.producers().advance(branch.number(), ASKED, state.effects().lastPosition());
-            // That it was asked about need not be known for ever: to ask twice does no harm.
+            // The record of the request may expire: a duplicate request is harmless.
             state.producers().abandon(branch.number(), nowMs);
         } catch (RefusedException e) {
-            state.publisher().logRefusal("inquiry about " + branch.xid(), e);
+            state.publisher().logRefusal("check request for " + branch.xid(), e);
         }
         asked.add(branch);
         return true;

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets a large transaction take effect: its messages get numbers and come into the queues that are to have them, from
- * where they are handed out once it is durable that they are there.
+ * Commits a large transaction: numbers its messages and adds them to their queues, which deliver them once the commit
+ * is durable.
  */
 final class LargeCommit {
     private final TransactionSpace space;
     private final LargeTransaction transaction;
-    /** Null if it is not known any more. */
+    /** Null if the sender is no longer known. */
     private final Sender sender;
 
     private final Route[] routes;
@@ -36,7 +36,7 @@ final class LargeCommit {
 
     private record Route(Target target, List<MessageQueue> queues) {}
 
-    /** Finds where its messages go. That may make destinations, so a group of records must not have begun. */
+    /** Resolves the targets. This may create destinations, so no record group may be open. */
     LargeCommit(TransactionSpace space, LargeTransaction transaction, Sender sender) {
         assert !space.stores().effects().isGroupOpen();
         this.space = space;
@@ -48,7 +48,7 @@ final class LargeCommit {
         }
     }
 
-    /** Does it, as part of a group of records. */
+    /** Commits, within a record group that the caller ends. */
     void run() {
         IntArrayList pairs = new IntArrayList();
         IntArrayList destinations = new IntArrayList();
@@ -90,16 +90,16 @@ final class LargeCommit {
                 }
                 target = space.publisher().route(first, null, Requester.BROKER);
             }
-            // Without their filters: these are asked for each message.
+            // Unfiltered: selectors are evaluated per message.
             return new Route(target, List.copyOf(target.queues()));
         } catch (RefusedException e) {
-            // It was accepted once, so its destination has been forbidden or deleted since.
+            // The send was accepted earlier, so its destination has since been forbidden or deleted.
             space.publisher().logRefusal("large transaction", e);
             return new Route(null, List.of());
         }
     }
 
-    /** Null if all are damaged, so that none tells where they go; their bytes are quarantined then. */
+    /** Returns null if all messages are corrupt and the destination is unknown; they are then quarantined. */
     private StoredMessage firstIntact(Part part) {
         for (PendingWalk walk = new PendingWalk(List.of(part)); walk.next(); ) {
             StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
@@ -119,7 +119,7 @@ final class LargeCommit {
         List<MessageQueue> queues = route.queues();
         if (route.target() != null && route.target().isSelective()) {
             StoredMessage message = space.reader().pending(chunk, index);
-            // No selector can judge a damaged one: every queue gets it, and has it quarantined.
+            // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
             queues = message == null ? queues : route.target().selected(message, sender, room);
             exclude(route.queues(), queues, number);
         }

@@ -8,29 +8,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The sends of a transaction in progress that are too many for memory. They are in the journal, and nobody sees them; in
- * memory is for each of them what a queue says of a message. Numbers of messages in here are their places in the
- * transaction.
+ * The sends of an open transaction that do not fit in memory. They are journaled but invisible, and only their queue
+ * entries are in memory. Here a message's number is its ordinal within the transaction.
  */
 public final class LargeTransaction {
     private final long number;
     private final List<Part> parts = new ArrayList<>();
-    /** Those whose destinations outlive the broker. */
+    /** The parts whose destinations survive a restart. */
     private final Int2ObjectHashMap<Part> byDestination = new Int2ObjectHashMap<>();
 
     private long lastPlace;
 
-    /** @param number by which the journal knows it */
+    /** @param number identifies the transaction in the journal */
     LargeTransaction(long number) {
         this.number = number;
     }
 
     /**
-     * What is sent to one destination.
+     * The sends to one destination.
      *
-     * @param ordinal which part of the transaction it is, from 0 on
-     * @param destination number of the queue or topic, 0 for one that does not outlive the broker
-     * @param target null if it is to be found anew, as after a restart
+     * @param ordinal the index of this part in the transaction, from 0
+     * @param destination the number of the queue or topic; 0 if it does not survive a restart
+     * @param target null if it must be resolved again, as after a restart
      */
     public record Part(int ordinal, int destination, Target target, MessageQueue messages) {}
 
@@ -42,7 +41,7 @@ public final class LargeTransaction {
         return parts;
     }
 
-    /** The part for a destination, which is made if it is missing. */
+    /** The part for a target, created on demand. */
     Part part(Target target) {
         if (target.number() != 0) {
             Part known = byDestination.get(target.number());
@@ -56,7 +55,7 @@ public final class LargeTransaction {
         return add(0, target);
     }
 
-    /** Likewise, for recovery. */
+    /** The part for a recovered destination number, created on demand. */
     public Part part(int destination) {
         Part known = byDestination.get(destination);
         return known != null ? known : add(destination, null);
@@ -72,12 +71,12 @@ public final class LargeTransaction {
         return part;
     }
 
-    /** The place of one more message. */
+    /** Allocates the ordinal of the next message. */
     long takePlace() {
         return ++lastPlace;
     }
 
-    /** Recovery: there is a message at this place. */
+    /** Ensures that later ordinals are greater than this recovered one. */
     public void resumeAfter(long place) {
         lastPlace = Math.max(lastPlace, place);
     }
@@ -102,7 +101,7 @@ public final class LargeTransaction {
         return length;
     }
 
-    /** A destination of it that is gone by now, null if there is none. */
+    /** A target that has been deleted since the send, or null. */
     Target goneTarget() {
         for (Part part : parts) {
             if (part.target() != null && part.target().isGone()) {

@@ -30,12 +30,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The large transactions in progress. Their messages are written to the journal as they are sent, and nobody sees them.
- * To commit a transaction takes one small record, to roll it back takes none: recovery drops all messages whose
- * transaction was neither committed nor belongs to a prepared branch.
+ * The open large transactions. Their messages are journaled as they are sent, but stay invisible. A commit takes one
+ * small record and a rollback none: recovery drops all messages whose transaction was not committed and does not belong
+ * to a prepared branch.
  *
- * <p>A message in progress has a place in its transaction instead of a number. With the commit it gets one: its place
- * plus the transaction's <em>shift</em>. In the log it keeps its place until it is copied.
+ * <p>An uncommitted message has an ordinal within its transaction instead of a message number. The commit gives it a
+ * number: its ordinal plus the transaction's <em>shift</em>. Its journal record keeps the ordinal until it is copied.
  */
 public final class LargeTransactions implements Recorded {
     private static final long NONE = -1;
@@ -48,12 +48,10 @@ public final class LargeTransactions implements Recorded {
     private final EncodedMessage encoded = new EncodedMessage();
     private final GroupReader groups = new GroupReader();
     private final Long2ObjectHashMap<LargeTransaction> byNumber = new Long2ObjectHashMap<>();
-    /**
-     * The shifts of committed transactions, by their numbers, as long as the log may have messages with places of them.
-     */
+    /** The shift of each committed transaction, for as long as the journal may have records with its ordinals. */
     private final Long2LongHashMap shifts = new Long2LongHashMap(NONE);
 
-    /** Where in the journal these transactions were committed. */
+    /** The positions of those transactions' commit records. */
     private final Long2LongHashMap positions = new Long2LongHashMap(NONE);
 
     public LargeTransactions(EffectWriter effects, LogReferences references, History history) {
@@ -63,15 +61,15 @@ public final class LargeTransactions implements Recorded {
         this.pending = new PendingEffects(effects);
     }
 
-    /** @param number that no message and no other transaction has */
+    /** @param number must not be used by any message or other transaction */
     public LargeTransaction begin(long number) {
         LargeTransaction transaction = new LargeTransaction(number);
         LargeTransaction former = byNumber.put(number, transaction);
-        assert former == null : "number is taken";
+        assert former == null : "duplicate transaction number";
         return transaction;
     }
 
-    /** Stores a message of a transaction, which nobody sees before that takes effect. */
+    /** Journals a message, which stays invisible until the transaction commits. */
     void store(LargeTransaction transaction, Target target, StoredMessage message) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         long group = groups.groupOf(encoded);
@@ -89,7 +87,7 @@ public final class LargeTransactions implements Recorded {
         }
     }
 
-    /** Counts those in progress against the heap budget. */
+    /** Counts the open transactions against the heap budget. */
     public void count(HeapBudget.Tally tally) {
         for (LargeTransaction transaction : byNumber.values()) {
             for (Part part : transaction.parts()) {
@@ -99,12 +97,12 @@ public final class LargeTransactions implements Recorded {
         }
     }
 
-    /** The transaction in progress with this number, null if there is none. */
+    /** The open transaction with this number, or null. */
     public LargeTransaction find(long number) {
         return byNumber.get(number);
     }
 
-    /** Drops the messages of a transaction that takes no effect. */
+    /** Discards the messages of a transaction. */
     void rollBack(LargeTransaction transaction) {
         byNumber.remove(transaction.number());
         for (Part part : transaction.parts()) {
@@ -129,9 +127,9 @@ public final class LargeTransactions implements Recorded {
     }
 
     /**
-     * A transaction in progress is committed, within a group of records; see {@link #noteCommitted}.
+     * Completes a committed transaction, within a record group; see {@link #noteCommitted}.
      *
-     * @param destinations the numbers of those that get its messages
+     * @param destinations the numbers of the destinations that receive its messages
      */
     void end(LargeTransaction transaction, long shift, long position, IntArrayList destinations) {
         history.onCommitted(transaction.number(), shift + transaction.lastPlace(), destinations);
@@ -140,10 +138,10 @@ public final class LargeTransactions implements Recorded {
     }
 
     /**
-     * Notes that a transaction was committed.
+     * Records that a transaction was committed.
      *
-     * @param shift by which the numbers of its messages are greater than their places
-     * @param position where the journal says that it was committed
+     * @param shift the difference between its message numbers and their ordinals
+     * @param position the position of the commit record
      */
     public void noteCommitted(long number, long shift, long position) {
         history.restoreCommit(number, shift);
@@ -163,7 +161,7 @@ public final class LargeTransactions implements Recorded {
         positions.replaceAll((number, position) -> position == 0 ? (Long) checkpointPosition : position);
     }
 
-    /** The journal is open: the messages of transactions in progress keep their segments from being dropped. */
+    /** Called once the journal is open. Retains the segments with messages of open transactions. */
     public void retainAll() {
         byNumber.values()
                 .forEach(transaction -> transaction.parts().forEach(part -> references.retainAll(part.messages())));
@@ -184,7 +182,7 @@ public final class LargeTransactions implements Recorded {
         return statements;
     }
 
-    /** Adds a piece for each run of messages that a part of a transaction has now. */
+    /** Adds a checkpoint record for each chunk that the part currently has. */
     private void addStatements(
             LargeTransaction transaction, Part part, int priority, List<Consumer<EffectWriter>> statements) {
         EntryChunk run = part.messages().chunkAfter(priority, 0);
@@ -204,15 +202,15 @@ public final class LargeTransactions implements Recorded {
         return shifts.get(number);
     }
 
-    /** A commit is not written again: reclaim copies the messages of the transaction one by one, with their numbers. */
+    /** A commit is not rewritten: compaction copies the transaction's messages individually, with their numbers. */
     @Override
     public boolean recordAgain(long position, EffectWriter to, int limit) {
         return true;
     }
 
     /**
-     * The shift of a transaction that was committed before the position is needed no more: its messages lay before the
-     * commit, and were copied with their numbers or dropped.
+     * Drops the shifts of transactions committed before the position. Their messages precede the commit, and have been
+     * copied with their numbers or dropped.
      */
     @Override
     public void forgetBefore(long position) {
@@ -226,11 +224,11 @@ public final class LargeTransactions implements Recorded {
     }
 
     /**
-     * Copies a message of a transaction in progress to the end of the log, if the transaction still refers to this
+     * Copies a message of an open transaction to the end of the journal, if the transaction still refers to this
      * record.
      *
-     * @param priority of the message
-     * @param position of the record
+     * @param priority the message's priority
+     * @param position the record's position
      */
     public void relocate(LargeTransaction transaction, MessageRecord record, int priority, long position) {
         StoredMessage message = record.stored();

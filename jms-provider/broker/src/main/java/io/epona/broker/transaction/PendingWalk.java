@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** A walk through parts of a large transaction in the order in which their messages were sent. The parts must not change. */
+/** Iterates over parts of a large transaction in send order. The parts must not change meanwhile. */
 public final class PendingWalk {
     private static final long END = Long.MAX_VALUE;
 
@@ -26,7 +26,7 @@ public final class PendingWalk {
         }
     }
 
-    /** Goes to the next message; false if there is none. */
+    /** Advances to the next message, and returns false if there is none. */
     public boolean next() {
         if (strand != null) {
             strand.step();
@@ -42,22 +42,22 @@ public final class PendingWalk {
         return strand != null && strand.place() != END;
     }
 
-    /** The part of the message where it stands. */
+    /** The part of the current message. */
     public Part part() {
         return strand.part;
     }
 
-    /** The priority of the message where it stands. */
+    /** The priority of the current message. */
     public int priority() {
         return strand.priority;
     }
 
-    /** The run of messages in which it stands. */
+    /** The chunk of the current message. */
     public EntryChunk chunk() {
         return strand.chunk;
     }
 
-    /** Where in {@link #chunk()} it stands. */
+    /** The index of the current message in {@link #chunk()}. */
     public int index() {
         return strand.index;
     }

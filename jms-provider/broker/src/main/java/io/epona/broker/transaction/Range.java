@@ -1,4 +1,4 @@
 package io.epona.broker.transaction;
 
-/** Deliveries of one consumer, both ends included. */
+/** An inclusive range of one consumer's delivery ids. */
 public record Range(int consumer, long from, long to) {}

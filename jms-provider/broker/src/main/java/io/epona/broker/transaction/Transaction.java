@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** The sends of a session's transaction in progress: in memory, or in the journal if they are too many for that. */
+/** The sends of a session's open transaction. They are kept in memory, or spilled to the journal if they do not fit. */
 public final class Transaction {
     private static final int EXACT_FAN_OUT_PARTS = 64;
 
@@ -26,11 +26,11 @@ public final class Transaction {
     private final NioBuffer content = new NioBuffer();
     private final LongArrayList slots = new LongArrayList();
     private final List<Target> targets = new ArrayList<>();
-    /** What is in the journal: all or nothing; null for nothing. */
+    /** Holds all sends once they are spilled to the journal; null until then. */
     private LargeTransaction large;
 
     private long length;
-    /** Heap for the entries that its messages become beyond one each. */
+    /** The heap needed for the queue entries beyond the first of each message. */
     private long fanOutBytes;
 
     private int sendCount;
@@ -65,7 +65,7 @@ public final class Transaction {
         }
     }
 
-    /** Selectors are evaluated an extra time only where assuming that all of them match would matter. */
+    /** Selectors are evaluated an extra time only when assuming that all match would matter to the heap budget. */
     private int queueCount(Target target, StoredMessage message) {
         boolean isExact =
                 target.isSelective() && fanOutBytes > space.throttle().heap().limit() / EXACT_FAN_OUT_PARTS;
@@ -92,11 +92,11 @@ public final class Transaction {
                     ErrorCode.TRANSACTION_TOO_LARGE,
                     "transaction too large: length=" + length + " limit=" + space.memoryLimit());
         } else if (memory.isExhausted()) {
-            fail(ErrorCode.RESOURCES_EXHAUSTED, "memory for open transactions is used up: transactionLength=" + length);
+            fail(ErrorCode.RESOURCES_EXHAUSTED, "memory for open transactions is exhausted: transactionLength=" + length);
         }
     }
 
-    /** Moves what is in memory to the journal. */
+    /** Moves the in-memory sends to the journal. */
     void spill() {
         large = space.large().begin(space.publisher().takeNumber());
         for (int i = 0; i < slots.size(); i++) {
@@ -111,7 +111,7 @@ public final class Transaction {
         return memory.message(slot, content);
     }
 
-    /** A send that could not be routed dooms the transaction. */
+    /** Counts a send that could not be routed, and marks the transaction rollback-only. */
     public void addRefused(ErrorCode code, String text) {
         sendCount++;
         fail(code, text);
@@ -127,17 +127,17 @@ public final class Transaction {
         return sendCount;
     }
 
-    /** Whether it is in memory and has sends. */
+    /** Whether the transaction has sends in memory. */
     boolean isInMemory() {
         return !slots.isEmpty();
     }
 
-    /** Bytes of its messages in memory. */
+    /** The total size of the in-memory sends. */
     public long memoryLength() {
         return slots.isEmpty() ? 0 : length;
     }
 
-    /** Where it has sent to. */
+    /** The targets of the sends. */
     public Set<Target> targets() {
         Set<Target> all = new LinkedHashSet<>(targets);
         if (large != null) {
@@ -149,7 +149,7 @@ public final class Transaction {
         return all;
     }
 
-    /** Whether it may have to wait: a destination can get a limit or be paused after the message was sent. */
+    /** Whether the commit may have to wait: a destination can be limited or paused after the send. */
     public boolean isRestricted() {
         for (int i = 0; i < targets.size(); i++) {
             if (targets.get(i).intake() != null) {
@@ -159,7 +159,7 @@ public final class Transaction {
         return large != null;
     }
 
-    /** Why it cannot commit, null if it can. */
+    /** Why the transaction cannot commit, or null if it can. */
     public ErrorCode failure() {
         return failure;
     }
@@ -168,7 +168,7 @@ public final class Transaction {
         return failureText;
     }
 
-    /** A destination of it that is gone by now, null if there is none. */
+    /** A target that has been deleted since the send, or null. */
     public Target goneTarget() {
         for (int i = 0; i < targets.size(); i++) {
             if (targets.get(i).isGone()) {
@@ -178,7 +178,7 @@ public final class Transaction {
         return large == null ? null : large.goneTarget();
     }
 
-    /** Puts its messages where they belong, as part of a group of records. */
+    /** Publishes the sends, within a record group that the caller ends. */
     public void publish(Sender sender) {
         for (int i = 0; i < slots.size(); i++) {
             space.publisher().publish(targets.get(i), stored(i), sender, null, false);
@@ -189,7 +189,7 @@ public final class Transaction {
         }
     }
 
-    /** Hands its sends over to a branch. */
+    /** Transfers the sends to an XA branch. */
     void moveTo(BranchWork work, Sender sender) {
         work.addFanOut(fanOutBytes);
         for (int i = 0; i < slots.size(); i++) {
@@ -229,7 +229,7 @@ public final class Transaction {
         targets.clear();
     }
 
-    /** Adds the references of its sends. */
+    /** Adds the references that the sends hold to the audit. */
     public void audit(StateAudit audit) {
         slots.forEachLong(audit::addSlot);
         if (large != null) {

@@ -6,10 +6,10 @@ import io.epona.broker.delivery.Publisher;
 import io.epona.broker.delivery.Stores;
 
 /**
- * Where transactions keep what they send until it takes effect, and by what it does.
+ * The storage, collaborators and limits that transactions use to buffer and publish their sends.
  *
- * @param canSpill whether what is too much for memory goes to the journal
- * @param memoryLimit bytes of one transaction that stay in memory
+ * @param canSpill whether sends that do not fit in memory are spilled to the journal
+ * @param memoryLimit how many bytes of one transaction stay in memory
  */
 public record TransactionSpace(
         Stores stores,

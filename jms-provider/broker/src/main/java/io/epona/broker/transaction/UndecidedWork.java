@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/** Sends the messages of a prepared branch to dead-letter queues, as part of a group of records that the caller ends. */
+/** Dead-letters the sends of a prepared branch, within a record group that the caller ends. */
 final class UndecidedWork {
     private final TransactionSpace space;
     private final Destinations destinations;
@@ -29,7 +29,7 @@ final class UndecidedWork {
 
     /** Returns false, and sends nothing, if a message has no dead-letter queue. */
     boolean deadLetter(Branch branch) {
-        // A queue that is made now is a group of its own.
+        // Route first: creating a queue writes a record group of its own.
         Queue<Target> targets = new ArrayDeque<>();
         forEach(branch, message -> targets.add(targetOf(message)), false);
         if (targets.contains(Target.NOWHERE)) {
@@ -40,7 +40,7 @@ final class UndecidedWork {
         return true;
     }
 
-    /** @param isLast whether damaged messages, which the visitor never sees, are quarantined in this pass */
+    /** @param isLast whether this pass quarantines corrupt messages, which the visitor never sees */
     private void forEach(Branch branch, Consumer<StoredMessage> visitor, boolean isLast) {
         branch.work().forEachSent((message, send) -> {
             if (message.isIntact()) {

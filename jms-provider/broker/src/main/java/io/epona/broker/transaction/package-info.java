@@ -1,5 +1,4 @@
 /**
- * Sends and acknowledgements that take effect together: those of sessions, those too large for memory, and branches of
- * distributed transactions.
+ * Atomic sends and acknowledgements: local transactions, large transactions that spill to the journal, and XA branches.
  */
 package io.epona.broker.transaction;

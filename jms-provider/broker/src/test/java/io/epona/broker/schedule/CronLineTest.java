@@ -94,7 +94,7 @@ class CronLineTest {
         "5-1 * * * *, field=minute value=5-1",
         "0 0 * * FRI-MON, field=dayOfWeek value=FRI-MON",
         "*/0 * * * *, field=minute value=0",
-        "0 0 31 2 *, never comes due",
+        "0 0 31 2 *, never fires",
     })
     void shouldRefuseWhatMakesNoSense(String line, String reason) {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> CronLine.parse(line, BERLIN));

@@ -88,7 +88,7 @@ class CronOracleTest {
                 times.add(due);
             }
         } catch (IllegalArgumentException e) {
-            if (!e.getMessage().contains("never comes due")) {
+            if (!e.getMessage().contains("never fires")) {
                 throw new AssertionError("seed=" + SEED + " line=" + line.text(), e);
             }
         }

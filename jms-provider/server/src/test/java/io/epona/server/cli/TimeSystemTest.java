@@ -84,7 +84,7 @@ class TimeSystemTest {
         fails(ExitCode.USAGE, "which messages?", "messages", "cancel", "queue://jobs");
         fails(ExitCode.USAGE, "not in the future", "messages", "reschedule", "queue://jobs", "--all", "--to", "-2h");
         fails(ExitCode.USAGE, "allowed=now,", "messages", "reschedule", "queue://jobs", "--all", "--to", "soon");
-        fails(ExitCode.FAILED, "never comes due", "schedules", "create", "x", "queue://jobs", "--cron", "0 0 31 2 *");
+        fails(ExitCode.FAILED, "never fires", "schedules", "create", "x", "queue://jobs", "--cron", "0 0 31 2 *");
         fails(
                 ExitCode.USAGE,
                 "no such time zone: value=Berlin",

@@ -35,7 +35,7 @@ class ScheduleTest extends SmallSegmentsTest {
     @Test
     void shouldSayAtOnceWhatCannotBe() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
-            refuses(admin, "never comes due", new Schedule("never", "0 0 30 2 *", UTC, "queue://jobs", ""));
+            refuses(admin, "never fires", new Schedule("never", "0 0 30 2 *", UTC, "queue://jobs", ""));
             refuses(admin, "field=hour value=25", new Schedule("never", "0 25 * * *", UTC, "queue://jobs", ""));
             refuses(admin, "neither queue:// nor topic://", new Schedule("never", "0 1 * * *", UTC, "jobs", ""));
             admin.createSchedule(new Schedule("nightly", "0 3 * * *", UTC, "queue://jobs", "go"));

@@ -219,7 +219,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
         refuses("not a time: value=yesterday allowed=2026-12-19T10:00:00Z", "?from=yesterday");
         refuses("has no such option: option=form nearest=from", "?form=-2h");
         refuses("log does not have the message: messageId=ID:1-1", "?from=ID:1-1");
-        refuses("a pattern of topics has no messages of the past", ".*?from=-2h");
+        refuses("a wildcard topic has no history", ".*?from=-2h");
         JMSException e = assertThrows(
                 JMSException.class, () -> session.createConsumer(session.createTopic("forgetful?from=-2h")));
         assertTrue(e.getMessage().contains("epona destinations set topic://forgetful retentionMs="), e.getMessage());
@@ -233,7 +233,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
         Instant start = later();
         send(0, 1);
         awaitDrops(session);
-        refuses("messages of that time are gone: from=" + start + " oldest=", "?from=" + start);
+        refuses("start time is before the retained history: from=" + start + " oldest=", "?from=" + start);
         send(1, 2);
         assertEquals(List.of(1), indexes(session.createConsumer(prices("?from=start"))));
     }

@@ -159,7 +159,7 @@ class ExactHistoryTest extends HistoryFixture {
 
         JMSException e = assertThrows(JMSException.class, () -> replayed(beforeCommit));
 
-        assertTrue(e.getMessage().contains("messages of that time are gone"), e.getMessage());
+        assertTrue(e.getMessage().contains("start time is before the retained history"), e.getMessage());
         assertEquals(List.of(), indexes("again"));
         assertEquals(range(0, 2), indexes(session.createConsumer(session.createTopic("prices?from=" + beforeCommit))));
         send(orders, 100, 101);
