@@ -7,6 +7,8 @@ import java.io.IOException;
 /**
  * The state that a node reports to one that is about to join.
  *
+ * @param members its {@code cluster.members}
+ * @param journalId of its journal, 0 if there is none
  * @param term its leadership term; an earlier release reports it only as the leader
  * @param agreed its commit position
  * @param logStart where its Raft log begins; an earlier release reports it only as the leader
