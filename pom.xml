@@ -41,6 +41,8 @@
         <module>cluster-aeron</module>
         <module>jms-provider/server</module>
         <module>ra-adapter</module>
+        <module>javax/client</module>
+        <module>javax/ra</module>
         <module>jms-provider/distribution</module>
         <module>tck-tests</module>
         <module>perf</module>

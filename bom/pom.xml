@@ -77,6 +77,22 @@
                 <version>${project.version}</version>
                 <type>rar</type>
             </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-client-javax</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-ra-javax</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-ra-javax</artifactId>
+                <version>${project.version}</version>
+                <type>rar</type>
+            </dependency>
         </dependencies>
     </dependencyManagement>
 

@@ -10,7 +10,9 @@ import javax.net.ssl.SSLContext;
  * because the {@code Introspector} of Java 17 ignores default methods.
  */
 public abstract sealed class ConnectionFactoryBean permits EponaConnectionFactory, EponaXAConnectionFactory {
-    ConnectionFactoryBean() {}
+    ConnectionFactoryBean() {
+        ClientConflict.check();
+    }
 
     /** The connection URI. */
     public abstract String getUrl();

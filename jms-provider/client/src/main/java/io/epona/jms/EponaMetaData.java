@@ -7,8 +7,11 @@ import java.util.List;
 
 /** What this provider is. Immutable. */
 final class EponaMetaData implements ConnectionMetaData {
-    private static final int JMS_MAJOR = 3;
-    private static final int JMS_MINOR = 1;
+    /** The JMS 2.0 client is generated from this source. */
+    private static final boolean IS_JAVAX = ConnectionMetaData.class.getName().startsWith("javax");
+
+    private static final int JMS_MAJOR = IS_JAVAX ? 2 : 3;
+    private static final int JMS_MINOR = IS_JAVAX ? 0 : 1;
     private static final int MAJOR = 0;
     private static final int MINOR = 1;
 

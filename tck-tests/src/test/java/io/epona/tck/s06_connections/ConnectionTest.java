@@ -215,10 +215,10 @@ class ConnectionTest extends ConformanceTest {
     @Test
     void shouldTellVersions() throws Exception {
         ConnectionMetaData metaData = connection().getMetaData();
+        String version = Connection.class.getName().startsWith("javax") ? "2.0" : "3.1";
 
-        assertEquals(3, metaData.getJMSMajorVersion());
-        assertEquals(1, metaData.getJMSMinorVersion());
-        assertEquals("3.1", metaData.getJMSVersion());
+        assertEquals(version, metaData.getJMSMajorVersion() + "." + metaData.getJMSMinorVersion());
+        assertEquals(version, metaData.getJMSVersion());
         assertNotNull(metaData.getJMSProviderName());
         assertNotNull(metaData.getProviderVersion());
         assertTrue(metaData.getProviderMajorVersion() >= 0);
