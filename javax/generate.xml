@@ -2,8 +2,8 @@
 <!-- Generates the sources of the JMS 2.0 modules from those of the Jakarta modules. The result is compiled against the javax APIs,
      so a call that only Jakarta EE 9 or later has fails the build. -->
 <project name="javax">
-    <property name="main" location="${project.build.directory}/generated-sources/javax" />
-    <property name="test" location="${project.build.directory}/generated-test-sources/javax" />
+    <property name="javax.sources" location="${project.build.directory}/generated-sources/javax" />
+    <property name="javax.testSources" location="${project.build.directory}/generated-test-sources/javax" />
 
     <!-- Renames the API packages in contents and file names. Timestamps are kept, so unchanged sources are not compiled again. -->
     <macrodef name="to-javax">
@@ -31,17 +31,17 @@
     </macrodef>
 
     <target name="client">
-        <to-javax todir="${main}">
+        <to-javax todir="${javax.sources}">
             <fileset dir="${epona.root}/jms-provider/client/src/main" />
         </to-javax>
-        <to-javax todir="${test}">
+        <to-javax todir="${javax.testSources}">
             <fileset dir="${epona.root}/tck-tests/src/test" />
             <fileset dir="${epona.root}/javax/client/src/test" includes="**/JakartaPeer.java" />
         </to-javax>
     </target>
 
     <target name="ra">
-        <to-javax todir="${main}">
+        <to-javax todir="${javax.sources}">
             <fileset dir="${epona.root}/ra-adapter/src/main" includes="java/**,resources/**,rar/**" />
         </to-javax>
     </target>
