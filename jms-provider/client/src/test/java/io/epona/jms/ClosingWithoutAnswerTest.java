@@ -249,6 +249,31 @@ class ClosingWithoutAnswerTest {
         Await.result(close);
     }
 
+    /** The broker forgets the producer when it closes the session, so it could not recognize a duplicate. */
+    @Test
+    void shouldNotResendAMessageAfterTheCloseOfItsSessionWasSent() throws Exception {
+        open("connectTimeoutMs=5000");
+        Session session = connection.createSession();
+        MessageProducer producer = session.createProducer(ORDERS);
+        broker.ignore(SendDecoder.TEMPLATE_ID).ignore(CloseSessionDecoder.TEMPLATE_ID);
+        CompletableFuture<String> send =
+                Await.startBlocked(() -> assertThrows(JMSException.class, () -> producer.send(session.createMessage()))
+                        .getErrorCode());
+        broker.awaitCount("Send", 1);
+        CompletableFuture<Object> close = Await.startBlocked(() -> {
+            session.close();
+            return null;
+        });
+        broker.awaitCount("CloseSession", 1);
+
+        broker.answer(CloseSessionDecoder.TEMPLATE_ID).cut();
+
+        Await.result(close);
+        broker.awaitCount("CloseSession", 1);
+        assertEquals("EPONA-4003", Await.result(send));
+        assertEquals(List.of(), broker.starting("Send"), "frames on the new socket");
+    }
+
     @Test
     void shouldGoOnClosingASessionOnTheNextLink() throws Exception {
         open("connectTimeoutMs=5000");

@@ -219,7 +219,7 @@ public final class ClientSession implements SessionBranches.Owner {
             last = requests.begin(
                     number -> Frames.closeSession(number, context.number()), () -> link.remove(context.number()));
         }
-        requests.seal();
+        requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
             // Without a link nobody has to wait for an answer that changes nothing.
             SessionRequests.Request awaited = last;

@@ -81,7 +81,10 @@ final class SessionOpening {
             refused.removeIf(branches::onRefused);
             transaction.onRefused(refused);
             transaction.onResumed();
-            sends.prepareReplay();
+            // A broker that has closed the session has forgotten its sequences, and would store a resend as a new message.
+            if (!requests.isCloseSent()) {
+                sends.prepareReplay();
+            }
             branches.prepareReplay();
             context.phase().moveTo(Phase.REPLAYING);
             replay();

@@ -13,6 +13,8 @@ public final class SessionRequests {
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
     private boolean isSealed;
+    /** Null unless the session is closed by a request of its own. */
+    private Request close;
 
     /** @param numbers gives a number that no other request of the connection has */
     public SessionRequests(SessionContext context, IntSupplier numbers) {
@@ -106,10 +108,18 @@ public final class SessionRequests {
     /**
      * Marks the session's last request as begun. Later requests are neither sent nor answered, because the broker treats a
      * frame for a closed session as a protocol violation. Their callers are released when the monitor is closed.
+     *
+     * @param closeRequest null if the close of the connection closes the session
      */
-    public void seal() {
+    public void seal(Request closeRequest) {
         assert context.monitor().isHeld();
         isSealed = true;
+        close = closeRequest;
+    }
+
+    /** Whether the broker may have closed the session already. */
+    public boolean isCloseSent() {
+        return close != null && close.writeCount > 0;
     }
 
     public boolean isSealed() {
