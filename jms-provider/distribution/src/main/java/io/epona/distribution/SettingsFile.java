@@ -11,15 +11,15 @@ final class SettingsFile {
     private static final int WIDTH = 100;
 
     private static final String HEAD = """
-            # The settings of a broker, for epona run --config FILE. Those that are commented out show the defaults.
-            # An unknown key or a value that is not allowed keeps the broker from starting.
-            # The manual has more about them: configuration.md.
+            # Broker configuration, for epona run --config FILE. Commented-out settings show their defaults.
+            # An unknown key or an invalid value fails startup.
+            # See configuration.md in the manual.
             """;
 
     private static final String DESTINATIONS = """
 
-            # Settings of the queues and topics whose names fit a pattern, which stands where the # is before the last dot:
-            # a * in it is one word, a # any number of words. Of several patterns that fit, the first one counts.
+            # Per-destination settings: destinations.PATTERN.KEY. The pattern # below matches every queue and topic.
+            # In a pattern, * matches one word and # zero or more. The first matching pattern applies.
             """;
 
     private SettingsFile() {}

@@ -12,48 +12,49 @@ public enum UriOption {
             Protocol.MAX_LINKS,
             1,
             Protocol.MAX_LINKS,
-            "connections of this process to the same broker that share a socket"),
+            "maximum number of connections multiplexed over one socket to the same broker"),
     /** Longest time to connect one socket. */
-    CONNECT_TIMEOUT_MS("connectTimeoutMs", 5_000, 1, 600_000, "milliseconds to wait for one socket to connect"),
+    CONNECT_TIMEOUT_MS("connectTimeoutMs", 5_000, 1, 600_000, "timeout for connecting one socket"),
     /** Priority of consumers. */
     CONSUMER_PRIORITY(
             "consumerPriority",
             0,
             -1_000,
             1_000,
-            "consumers with a higher one get messages first, as long as they can take any"),
+            "consumers with a higher priority are served first while they have capacity"),
     /** Whether {@code XAResource.end} returns without waiting for the broker. */
     EARLY_BRANCH_ENDS(
             "earlyBranchEnds",
             0,
             0,
             1,
-            "1: `XAResource.end` does not wait for the broker, and `prepare` or `commit` tell of a rollback instead"),
+            "1: `XAResource.end` does not wait for the broker, and `prepare` or `commit` reports a rollback"
+                    + " instead"),
     /** Heartbeat interval. */
-    HEARTBEAT_MS("heartbeatMs", 10_000, 100, 600_000, "milliseconds of silence after which a heartbeat is sent"),
+    HEARTBEAT_MS("heartbeatMs", 10_000, 100, 600_000, "idle time after which a heartbeat is sent"),
     /** Prefetch limit in bytes. */
-    PREFETCH_BYTES("prefetchBytes", 1_048_576, 1, 1_073_741_824, "bytes sent ahead to a consumer"),
+    PREFETCH_BYTES("prefetchBytes", 1_048_576, 1, 1_073_741_824, "maximum bytes prefetched per consumer"),
     /** Prefetch limit in messages. */
-    PREFETCH_MESSAGES("prefetchMessages", 1_000, 0, 60_000, "messages sent ahead to a consumer"),
+    PREFETCH_MESSAGES("prefetchMessages", 1_000, 0, 60_000, "maximum messages prefetched per consumer"),
     /** Longest time to wait for the response of a connected broker. */
     REQUEST_TIMEOUT_MS(
-            "requestTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "milliseconds to wait for an answer; 0: no limit"),
+            "requestTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "timeout for a response from the broker; 0: none"),
     /** Longest time to reconnect. */
     RESUME_TIMEOUT_MS(
             "resumeTimeoutMs",
             60_000,
             0,
             Integer.MAX_VALUE,
-            "milliseconds to go on connecting again; 0: never give up"),
+            "how long the client keeps trying to reconnect; 0: forever"),
     /** Longest time that a send waits for the broker to have room. */
-    SEND_TIMEOUT_MS("sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "milliseconds a send waits for room; 0: no limit"),
+    SEND_TIMEOUT_MS("sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "how long a send blocks under backpressure; 0: forever"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",
             16 * 1024 * 1024,
             0,
             Integer.MAX_VALUE,
-            "bytes of a transaction that are kept to be sent again; a longer one is rolled back if the connection is lost");
+            "size of the replay buffer for a transaction; a larger transaction is rolled back on disconnect");
 
     private final String key;
     private final int defaultValue;

@@ -6,21 +6,21 @@ import java.util.Optional;
 /** The string options of a connection URI. They have no default. */
 public enum UriText {
     /** The JMS client id. */
-    CLIENT_ID("clientId", "the JMS client id of connections"),
+    CLIENT_ID("clientId", "JMS client id of the factory's connections"),
     /** The connection name that administrators see. */
-    CONNECTION_NAME("connectionName", "what `epona connections list` calls the connections"),
+    CONNECTION_NAME("connectionName", "name shown by `epona connections list`"),
     /** The classes allowed in received object messages. */
-    OBJECT_CLASSES("objectClasses", "classes that received objects may have beside the standard ones"),
+    OBJECT_CLASSES("objectClasses", "additional classes that an `ObjectMessage` may deserialize"),
     /** Certificate. */
-    TLS_CERTIFICATE("tlsCertificate", "file of the certificate that the client shows, see [TLS](tls.md#clients)"),
+    TLS_CERTIFICATE("tlsCertificate", "client certificate file, see [TLS](tls.md#clients)"),
     /** Name in the broker's certificate. */
-    TLS_HOST_NAME("tlsHostName", "name that the broker's certificate must have, instead of the host's in the URI"),
+    TLS_HOST_NAME("tlsHostName", "name to verify in the broker's certificate, instead of the URI's host"),
     /** Key. */
-    TLS_KEY("tlsKey", "file of the private key, if it is not in `tlsCertificate`"),
+    TLS_KEY("tlsKey", "private key file, if the key is not in `tlsCertificate`"),
     /** Password of keys and stores. */
-    TLS_PASSWORD_FILE("tlsPasswordFile", "file whose first line opens encrypted keys and stores"),
+    TLS_PASSWORD_FILE("tlsPasswordFile", "file whose first line is the password of encrypted keys and keystores"),
     /** Trusted CAs. */
-    TLS_TRUST("tlsTrust", "file of the authorities that may vouch for the broker, instead of those that Java knows");
+    TLS_TRUST("tlsTrust", "truststore: the CAs that may issue the broker's certificate, instead of the JDK's");
 
     private final String key;
     private final String meaning;

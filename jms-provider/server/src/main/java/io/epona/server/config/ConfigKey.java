@@ -7,229 +7,228 @@ import java.util.Optional;
 /** The keys of a broker's configuration, apart from those of single destinations: {@link DestinationKey}. */
 public enum ConfigKey {
     /** Address. */
-    HOST("host", "127.0.0.1", ValueRule.text(), "the host name or address to listen on"),
+    HOST("host", "127.0.0.1", ValueRule.text(), "host name or address to listen on"),
     /** Port. */
-    PORT("port", "" + Protocol.DEFAULT_PORT, ValueRule.number(0, 65_535, ""), "the port to listen on; 0: any free one"),
+    PORT("port", "" + Protocol.DEFAULT_PORT, ValueRule.number(0, 65_535, ""), "client port; 0: any free port"),
     /** Address for monitoring. */
     HTTP_HOST(
             "http.host",
             "127.0.0.1",
             ValueRule.text(),
-            "the address of the HTTP port; for other machines it takes `users` and `tls.certificate`"),
+            "address of the HTTP port; a non-loopback address requires `users` and `tls.certificate`"),
     /** Port for monitoring. */
     HTTP_PORT(
             "http.port",
             "" + (Protocol.DEFAULT_PORT + 1),
             ValueRule.number(-1, 65_535, ""),
-            "the port for [monitoring](monitoring.md); 0: any free one; -1: none. If nothing is said and it is taken,"
-                    + " another one"),
+            "HTTP port for [monitoring](monitoring.md) and the console; 0: any free port; -1: disabled. If"
+                    + " unset and in use, any free port"),
     /** Directory. */
-    DATA("data", "epona-data", ValueRule.path(), "the data directory, made if it is not there"),
+    DATA("data", "epona-data", ValueRule.path(), "data directory, created if missing"),
     /** Without a directory. */
     MEMORY(
             "memory",
             "false",
             ValueRule.flag(),
-            "whether everything is kept in memory alone, and `data` does not count"),
+            "keep everything in memory and ignore `data`"),
     /** Level. */
     DURABILITY(
             "durability",
             "fsync",
             ValueRule.oneOf("fsync", "os", "memory"),
-            "what a send, commit or acknowledgement waits for, unless a message asks otherwise"),
+            "default [durability level](durability.md#levels) of sends, commits and acknowledgements"),
     /** Users. */
-    USERS("users", "", ValueRule.path(), "the file of users, see [users](users.md); without one everybody is served"),
+    USERS("users", "", ValueRule.path(), "[users file](users.md), which enables authentication; without it, all clients are accepted"),
     /** Rights. */
     RIGHTS(
             "rights",
             "",
             ValueRule.path(),
-            "the file that says which role may do what where, see [rights](rights.md); "
-                    + "without one every user may send and receive everywhere"),
+            "[permissions file](rights.md); without it, every user may send to and receive from any destination"),
     /** Clients without a user. */
     ANONYMOUS(
             "anonymous",
             "",
             ValueRule.flag(),
-            "whether a broker with `users` also serves clients without one; it does not if nothing is said. "
-                    + "Without `users`, `true` says that everybody is meant to be served, also from other machines"),
+            "also accept anonymous clients when `users` is set; off by default. Without `users`, `true`"
+                    + " confirms that open remote access is intended"),
     /** Audit log. */
     AUDIT(
             "audit",
             "",
             ValueRule.path(),
-            "the file for the audit log, see [rights](rights.md#audit-log); without one it goes to standard error with"
-                    + " the other log"),
+            "[audit log](rights.md#audit-log) file; by default, standard error"),
     /** Certificate. */
     TLS_CERTIFICATE(
             "tls.certificate",
             "",
             ValueRule.path(),
-            "the file of the broker's certificate; with one it speaks [TLS](tls.md#broker)"),
+            "the broker's certificate file, which enables [TLS](tls.md#broker)"),
     /** Key. */
-    TLS_KEY("tls.key", "", ValueRule.path(), "the file of its private key, if that is not in `tls.certificate`"),
+    TLS_KEY("tls.key", "", ValueRule.path(), "private key file, if the key is not in `tls.certificate`"),
     /** Password of keys and stores. */
     TLS_PASSWORD_FILE(
-            "tls.passwordFile", "", ValueRule.path(), "the file whose first line opens encrypted keys and stores"),
+            "tls.passwordFile", "", ValueRule.path(), "file whose first line is the password of encrypted keys and keystores"),
     /** Port for TLS. */
     TLS_PORT(
             "tls.port",
             "",
             ValueRule.number(0, 65_535, ""),
-            "a port for TLS, while `port` goes on without; if nothing is said, `port` speaks TLS only"),
+            "separate TLS port, which leaves `port` plaintext; if unset, `port` serves TLS only"),
     /** Certificates of clients. */
     TLS_CLIENT_CERTIFICATES(
             "tls.clientCertificates",
             "none",
             ValueRule.oneOf("none", "optional", "required"),
-            "whether clients show [certificates](tls.md#client-certificates)"),
+            "whether clients present [certificates](tls.md#client-certificates) (mutual TLS)"),
     /** Authorities of clients. */
-    TLS_TRUST("tls.trust", "", ValueRule.path(), "the file of the authorities that may issue them"),
+    TLS_TRUST("tls.trust", "", ValueRule.path(), "truststore: the CAs that may issue client certificates"),
     /** Grace. */
     RESUME_GRACE_MS(
             "resumeGraceMs",
             "5000",
             ValueRule.number(0, 3_600_000, "ms"),
-            "how long what a lost connection holds is kept for it"),
+            "grace period for which a disconnected client's unacknowledged messages stay reserved"),
     /** Connections. */
     MAX_CONNECTIONS(
-            "limits.connections", "10000", ValueRule.number(1, 1_000_000, ""), "how many clients are served at a time"),
+            "limits.connections", "10000", ValueRule.number(1, 1_000_000, ""), "maximum number of client connections"),
     /** Heap budget. */
     MAX_HEAP(
             "limits.heap",
             "0",
             ValueRule.number(0, 1L << 50, "bytes"),
-            "of heap for backlogs, destinations and clients, beyond which producers are rejected, see"
-                    + " [sizing](sizing.md); 0: half of the heap"),
+            "[heap budget](sizing.md) for backlogs, destinations and clients, beyond which producers are"
+                    + " rejected; 0: half of the heap"),
     /** Memory. */
     MAX_MEMORY(
             "limits.memory",
             "0",
             ValueRule.number(0, 1L << 50, "bytes"),
-            "of messages that are in memory only, beyond which they spill to the journal; 0: a quarter of the heap"),
+            "total size of in-memory messages, beyond which they spill to the journal; 0: a quarter of the heap"),
     /** Transaction. */
     MAX_TRANSACTION(
             "limits.transaction",
             "0",
             ValueRule.number(0, 1L << 50, "bytes"),
-            "of the messages of one transaction in memory; more goes to the journal; 0: 1 MiB"),
+            "in-memory size of one transaction, beyond which it spills to the journal; 0: 1 MiB"),
     /** Producer window. */
     PRODUCER_WINDOW(
             "limits.producerWindow",
             "2097152",
             ValueRule.number(65_536, 1L << 30, "bytes"),
-            "that a session may send before the broker has dealt with them"),
+            "flow-control window: how much a session may send before the broker has processed it"),
     /** Branches. */
     TRANSACTION_TIMEOUT_MS(
             "transactions.timeoutMs",
             "300000",
             ValueRule.number(1, 31_536_000_000L, "ms"),
-            "how long a branch of a distributed transaction may take until it is prepared, if its client asks for"
-                    + " nothing else"),
+            "default XA transaction timeout, from start to prepare"),
     /** Outcomes of branches. */
     OUTCOME_RETENTION_MS(
             "transactions.outcomeRetentionMs",
             "3600000",
             ValueRule.number(1, 31_536_000_000L, "ms"),
-            "how long it is known how a branch ended, to be asked again, "
-                    + "and what clients had sent that were lost (the latter for two minutes at least)"),
+            "how long XA outcomes are retained, and the deduplication state of disconnected producers (the"
+                    + " latter for at least two minutes)"),
     /** Segments. */
     SEGMENT_LENGTH(
             "journal.segmentLength",
             "67108864",
             ValueRule.multiple(65_536, 1L << 30, 4_096, "bytes"),
-            "length of the journal's files made from now on"),
+            "size of new journal segments"),
     /** Spare segments. */
     SPARE_SEGMENTS(
             "journal.spareSegments",
             "2",
             ValueRule.number(0, 64, ""),
-            "how many dropped files are kept to be written over, which is quicker than to make new ones"),
+            "number of dropped segments kept for recycling, which is faster than creating files"),
     /** Scrub. */
     SCRUB_RATE(
             "journal.scrubRate",
             "4194304",
             ValueRule.number(0, 1L << 30, "bytes"),
-            "per second that the daily [scrub](integrity.md#scrub) reads at most; 0: no scrub"),
+            "maximum read rate per second of the daily [scrub](integrity.md#scrub); 0: disabled"),
     /** Saturation. */
     SATURATION_LENGTH(
             "journal.saturationLength",
             "33554432",
             ValueRule.number(65_536, 1L << 30, "bytes"),
-            "that may wait for the disk before producers have to wait"),
+            "amount of data waiting for the disk at which producers are blocked"),
     /** Cluster. */
     CLUSTER_MEMBERS(
             "cluster.members",
             "",
             ValueRule.text(),
-            "the nodes of a [cluster](cluster.md), such as `host0:7670,host1:7670,host2:7670`; without them the broker"
-                    + " is alone"),
+            "the [cluster](cluster.md) nodes, such as `host0:7670,host1:7670,host2:7670`; if unset, the broker"
+                    + " is standalone"),
     /** Node. */
     CLUSTER_NODE(
             "cluster.node",
             "",
             ValueRule.number(0, 6, ""),
-            "which of these this node is, from 0 on; usually on the command line"),
+            "this node's zero-based index in `cluster.members`; usually given on the command line"),
     /** Common log. */
     CLUSTER_LOG_LENGTH(
             "cluster.logLength",
             "4294967296",
             ValueRule.number(67_108_864, 1L << 50, "bytes"),
-            "of the Raft log that each node keeps at most; a node that has missed more than half of it may have to resync"),
+            "maximum size of each node's Raft log; a node that falls behind by more than half of it may have to"
+                    + " resync"),
     /** Silence of the leader. */
     CLUSTER_TIMEOUT_MS(
             "cluster.heartbeatTimeoutMs",
             "1000",
             ValueRule.number(300, 60_000, "ms"),
-            "the election timeout: so long followers wait for a heartbeat of the leader"),
+            "election timeout: how long followers wait for a heartbeat from the leader"),
     /** Frame length. */
     CLUSTER_MTU(
             "cluster.mtu",
             "0",
             ValueRule.multiple(0, 8_192, 32, "bytes"),
-            "of the largest frame between nodes, fixed when the cluster is created; 0: 1408, or 8192 on loopback"),
+            "maximum frame size between nodes, fixed when the cluster is created; 0: 1408, or 8192 on loopback"),
     /** Source ports. */
     CLUSTER_SOURCE_PORTS(
             "cluster.sourcePorts",
             "",
             ValueRule.text(),
-            "a range of at least 32 UDP ports from which a node sends, such as `7680-7711`; without it the system chooses"),
+            "range of at least 32 UDP source ports, such as `7680-7711`; if unset, ephemeral ports"),
     /** Certificate of the node. */
     CLUSTER_TLS_CERTIFICATE(
             "cluster.tls.certificate",
             "",
             ValueRule.path(),
-            "the file of the node's certificate; with one, traffic between nodes is [encrypted](cluster.md#encryption)"),
+            "the node's certificate file, which enables [encryption](cluster.md#encryption) between nodes"),
     /** Key of the node. */
     CLUSTER_TLS_KEY(
             "cluster.tls.key",
             "",
             ValueRule.path(),
-            "the file of its private key, if that is not in `cluster.tls.certificate`"),
+            "private key file, if the key is not in `cluster.tls.certificate`"),
     /** Password of the node's keys and stores. */
     CLUSTER_TLS_PASSWORD_FILE(
             "cluster.tls.passwordFile",
             "",
             ValueRule.path(),
-            "the file whose first line opens its encrypted keys and stores"),
+            "file whose first line is the password of the node's encrypted keys and keystores"),
     /** Authorities of nodes. */
     CLUSTER_TLS_TRUST(
             "cluster.tls.trust",
             "",
             ValueRule.path(),
-            "the file of the authorities that issue the nodes' certificates"),
+            "truststore: the CAs that issue node certificates"),
     /** Migration to TLS. */
     CLUSTER_TLS_REQUIRED(
             "cluster.tls.required",
             "true",
             ValueRule.flag(),
-            "whether a node with a certificate rejects unencrypted traffic; `false` while a cluster is switched over"),
+            "whether a node with a certificate rejects unencrypted traffic; `false` while migrating a cluster"
+                    + " to TLS"),
     /** Creation on first use. */
     AUTO_CREATE(
             "destinations.autoCreate",
             "true",
             ValueRule.flag(),
-            "whether a destination that is used and does not exist is created");
+            "create queues and topics on first use");
 
     private final String key;
     private final String defaultText;

@@ -16,92 +16,95 @@ public enum DestinationKey {
             "maxDeliveries",
             "" + DeliveryPolicy.DEFAULT.maxDeliveries(),
             ValueRule.number(0, DeliveryPolicy.MAX_DELIVERIES, ""),
-            "how often a message is delivered before it is dead-lettered; 0: no limit"),
+            "delivery attempts before a message is dead-lettered; 0: unlimited"),
     /** Delay. */
     REDELIVERY_DELAY_MS(
             "redeliveryDelayMs",
             "" + DeliveryPolicy.DEFAULT.redeliveryDelayMs(),
             ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "how long a message that came back waits for its next delivery"),
+            "delay before the first redelivery"),
     /** Backoff. */
     REDELIVERY_BACKOFF(
             "redeliveryBackoff",
             plain(DeliveryPolicy.DEFAULT.redeliveryBackoff()),
             ValueRule.decimal(1, DeliveryPolicy.MAX_BACKOFF),
-            "by what the delay is multiplied each time"),
+            "exponential backoff multiplier for the redelivery delay"),
     /** Longest delay. */
     MAX_REDELIVERY_DELAY_MS(
             "maxRedeliveryDelayMs",
             "" + DeliveryPolicy.DEFAULT.maxRedeliveryDelayMs(),
             ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "the longest delay, before jitter"),
+            "maximum redelivery delay, before jitter"),
     /** Jitter. */
     REDELIVERY_JITTER(
             "redeliveryJitter",
             plain(DeliveryPolicy.DEFAULT.redeliveryJitter()),
             ValueRule.decimal(0, 1),
-            "by which part of itself a delay is lengthened or shortened at random"),
+            "fraction by which each delay is randomly lengthened or shortened"),
     /** Dead letters. */
     DEAD_LETTER_QUEUE(
             "deadLetterQueue",
             DeliveryPolicy.DEFAULT.deadLetterQueue(),
             ValueRule.optionalText(),
-            "the queue for messages that were delivered too often; `*` stands for the destination's name; nothing: drop them"),
+            "queue for messages that reach `maxDeliveries`; `*` expands to the destination's name; empty: drop"
+                    + " them"),
     /** Expired messages. */
     EXPIRY_QUEUE(
             "expiryQueue",
             DeliveryPolicy.DEFAULT.expiryQueue(),
             ValueRule.optionalText(),
-            "likewise for messages that have expired"),
+            "queue for expired messages, named like `deadLetterQueue`; empty: drop them"),
     /** Messages. */
     MAX_MESSAGES(
             "maxMessages",
             "0",
             ValueRule.number(0, DestinationLimits.MAX_COUNT, ""),
-            "how many messages a queue, or each subscription to a topic, keeps; 0: no limit"),
+            "maximum number of messages in a queue, or in each subscription to a topic; 0: unlimited"),
     /** Bytes. */
     MAX_BYTES(
             "maxBytes",
             "0",
             ValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
-            "how many bytes these messages have; 0: no limit"),
+            "maximum total size of those messages; 0: unlimited"),
     /** Age. */
     MAX_AGE_MS(
             "maxAgeMs",
             "0",
             ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "how old the oldest of them may be; 0: no limit"),
+            "maximum age of the oldest message; 0: unlimited"),
     /** What then. */
     AT_LIMIT(
             "atLimit",
             DestinationLimits.NONE.atLimit().label(),
             ValueRule.oneWordOf(
                     Arrays.stream(AtLimit.values()).map(AtLimit::label).toList()),
-            "what happens at one of these limits, see [below](#limits-of-destinations)"),
+            "overflow policy when a [limit](configuration.md#destination-limits) is reached"),
     /** Retention. */
     RETENTION_MS(
             "retentionMs",
             "0",
             ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "how long consumed messages stay in the log, to be [replayed](replay.md); 0: they do not, or see the next key"),
+            "how long consumed messages are retained for [replay](replay.md); 0: no retention, unless"
+                    + " `retentionBytes` is set"),
     /** Its limit. */
     RETENTION_BYTES(
             "retentionBytes",
             "0",
             ValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
-            "how long the part of the log may be that is kept for that; 0: no limit"),
+            "maximum size of the retained log; 0: no size limit"),
     /** Search. */
     INDEXED_PROPERTIES(
             "indexedProperties",
             "",
             ValueRule.names(),
-            "the properties by which messages are [found](search.md#the-index) at once"),
+            "message properties to [index](search.md#the-index) for search and selectors"),
     /** Trace. */
     TRACE(
             "trace",
             Tracking.DEFAULT.trace().label(),
             ValueRule.oneWordOf(Tracking.Trace.labels()),
-            "of which messages the broker remembers for a while [who got them](search.md#trace); `sampled`: one in a hundred");
+            "which deliveries are recorded in memory for [message traces](search.md#trace); `sampled`: one in a"
+                    + " hundred");
 
     private final String key;
     private final String defaultText;
