@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Shows what Epona is for. */
+/** The command {@code epona demo}. */
 @Command(
         name = "demo",
         sortOptions = false,
@@ -74,7 +74,7 @@ final class DemoCommand implements Callable<Integer>, Verbose {
 
     @Option(
             names = "--cluster",
-            description = "Starts three nodes that are one broker, and kills twice the one that serves.")
+            description = "Starts a three-node cluster, and kills its leader twice.")
     private boolean isCluster;
 
     @Option(names = "--keep", description = "Leaves the data directory behind.")
@@ -116,7 +116,7 @@ final class DemoCommand implements Callable<Integer>, Verbose {
         }
     }
 
-    /** Tells whether all went well. */
+    /** Runs a demo, and returns whether it succeeded. */
     private interface Show {
         boolean run() throws IOException, InterruptedException;
     }

@@ -7,7 +7,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.function.BooleanSupplier;
 
-/** Receives from a queue in a session that acknowledges each message by itself. */
+/** Consumes from a queue with AUTO_ACKNOWLEDGE. */
 final class AutoConsumer implements Worker.Job {
     /** How soon a consumer without messages notices that it is to stop. */
     static final long POLL_MS = 100;

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three nodes that are one broker. The one that serves is killed, and comes back as one that follows. */
+/** A three-node cluster of broker processes. Its leader is killed, and restarts as a follower. */
 final class BrokerCluster implements Victim {
     static final int NODES = 3;
 
@@ -88,7 +88,7 @@ final class BrokerCluster implements Victim {
     }
 
     /**
-     * Waits until a node serves that did not at a time of {@link System#nanoTime()}.
+     * Waits until a node becomes the leader after a time of {@link System#nanoTime()}.
      *
      * @return its number
      */
@@ -96,7 +96,7 @@ final class BrokerCluster implements Victim {
         Waiting.await(() -> serving(sinceNs) >= 0 || nodes.stream().noneMatch(BrokerProcess::isAlive), START_LIMIT_MS);
         int node = serving(sinceNs);
         if (node < 0) {
-            throw new IOException("no node serves: output="
+            throw new IOException("no node became the leader: output="
                     + nodes.stream()
                             .map(each -> String.join(" | ", each.output()))
                             .toList());
@@ -113,7 +113,7 @@ final class BrokerCluster implements Victim {
         return -1;
     }
 
-    /** The node that has begun to serve last, of those that are alive. */
+    /** The live node that became the leader last. */
     int leader() {
         int leader = -1;
         for (int node = 0; node < nodes.size(); node++) {
@@ -134,7 +134,7 @@ final class BrokerCluster implements Victim {
         List<String> lines = new ArrayList<>();
         int leader = leader();
         for (int node = 0; node < NODES; node++) {
-            lines.add("node " + node + ": pid=" + nodes.get(node).pid() + (node == leader ? ", serves" : ", follows"));
+            lines.add("node " + node + ": pid=" + nodes.get(node).pid() + (node == leader ? ", leader" : ", follower"));
         }
         lines.add("clients connect to " + uri);
         return lines;
@@ -150,7 +150,7 @@ final class BrokerCluster implements Victim {
         killed = leader();
         killedAtNs = System.nanoTime();
         nodes.get(killed).kill();
-        return "node " + killed + ", which served, killed with SIGKILL: pid="
+        return "node " + killed + ", the leader, killed with SIGKILL: pid="
                 + nodes.get(killed).pid();
     }
 
@@ -159,7 +159,7 @@ final class BrokerCluster implements Victim {
         int next = awaitServing(killedAtNs);
         long tookMs = (System.nanoTime() - killedAtNs) / 1_000_000;
         start(killed);
-        return "node " + next + " serves " + tookMs + " ms after the kill; node " + killed + " started again";
+        return "node " + next + " is the leader " + tookMs + " ms after the kill; node " + killed + " started again";
     }
 
     @Override

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A broker in a process of its own: this JVM's java and class path, and {@code epona run}. It ends when this process
- * does, however this one ends. Thread-safe.
+ * A broker in a child process, started as {@code epona run} with this JVM's java and class path. It exits when this
+ * process does, for whatever reason. Thread-safe.
  */
 final class BrokerProcess implements AutoCloseable {
     private static final Pattern READY = Pattern.compile("Epona \\S+ ready in (\\d+) ms at (\\S+), .*");

@@ -4,12 +4,12 @@ import io.epona.protocol.WaitTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Producers and consumers on one load, and the order in which they end. Confined to one thread. */
+/** Starts the producers and consumers of a load, and stops them in the right order. Confined to one thread. */
 final class Crew {
     private static final long JOIN_LIMIT_MS = 90_000;
-    /** Consumers are given up when they get nothing for so long although something is missing. */
+    /** How long consumers may receive nothing, while messages are missing, before the drain gives up. */
     private static final long STALL_LIMIT_MS = 15_000;
-    /** After the last expected message, how long a doubled one has to show itself. */
+    /** How long to wait for duplicates after the last expected message. */
     private static final long QUIET_MS = 300;
 
     private final Ledger ledger;
@@ -28,7 +28,9 @@ final class Crew {
         consumers.add(Worker.start(name, job));
     }
 
-    /** Waits until every worker has connected: a client hides the loss of a connection, not that there never was one. */
+    /**
+     * Waits until every worker has connected: a client reconnects transparently, but its first connect must succeed.
+     */
     void awaitBegun() throws InterruptedException {
         Waiting.expect("workersStart", () -> hasBegun(producers) && hasBegun(consumers) || hasFailed(), JOIN_LIMIT_MS);
     }
@@ -45,7 +47,7 @@ final class Crew {
         stop(producers);
     }
 
-    /** Waits until all that was confirmed is consumed and nothing more comes, or until nothing comes for too long. */
+    /** Waits until all confirmed messages are consumed and no more arrive, or until the consumers stall. */
     void drain() throws InterruptedException {
         boolean isMoving = true;
         while (isMoving) {
@@ -62,7 +64,7 @@ final class Crew {
         stop(consumers);
     }
 
-    /** What ended workers that were not asked to end. */
+    /** The exceptions that ended workers early. */
     List<String> failures() {
         List<String> failures = new ArrayList<>();
         for (List<Worker> workers : List.of(producers, consumers)) {

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The showcase: four producers and four consumers on four queues, over TCP, to a broker in a process of its own that is
- * killed halfway with SIGKILL and started again, or to a cluster whose leader is killed. Clients go on by themselves. At the
- * end a ledger says whether anything was lost, doubled or reordered.
+ * The failover demo: four producers and four consumers use four queues over TCP, while their broker, or the leader of a
+ * cluster, is killed with SIGKILL and restarted. The clients reconnect by themselves. A ledger then reports lost,
+ * duplicated and reordered messages.
  *
- * <p>Single use. {@link #run} blocks; {@link #close} may be called from another thread while it does, ends the broker
- * and removes its directory.
+ * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently, stops the broker and removes its
+ * directory.
  */
 public final class Demo implements Closeable {
     static final int PRODUCERS = 4;
@@ -45,10 +45,10 @@ public final class Demo implements Closeable {
     }
 
     /**
-     * Runs the showcase and prints what happens.
+     * Runs the demo and prints its progress.
      *
-     * @return whether everything confirmed arrived, once and in order, and no worker failed
-     * @throws IOException if nobody serves
+     * @return whether every confirmed message arrived once and in order, and no worker failed
+     * @throws IOException if no broker becomes ready
      */
     public boolean run() throws IOException, InterruptedException {
         victim.start();

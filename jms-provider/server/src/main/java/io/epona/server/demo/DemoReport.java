@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/** What the showcase prints: a line a second while it runs, and the ledger at the end. Times are since the start. */
+/** Prints the demo's progress once a second, and the ledger at the end. Times are relative to the start. */
 final class DemoReport {
     private final PrintWriter out;
     private final Ledger ledger;
@@ -84,7 +84,7 @@ final class DemoReport {
         findings.examples().forEach(example -> print("fault: %s", example));
         print(
                 findings.isClean() && failures.isEmpty()
-                        ? "Nothing lost, nothing doubled, nothing reordered."
+                        ? "Nothing lost, duplicated or reordered."
                         : "FAILED: the ledger above does not balance.");
     }
 

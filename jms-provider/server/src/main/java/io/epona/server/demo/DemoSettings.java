@@ -3,14 +3,14 @@ package io.epona.server.demo;
 import java.time.Duration;
 
 /**
- * What the showcase is to do.
+ * The parameters of the failover demo.
  *
  * @param mainClass the class whose {@code run} command is the broker
  * @param duration how long producers send; the broker is killed halfway
- * @param ratePerSecond messages that all producers together send in a second; 0: as fast as they can
- * @param bodyLength length of each message's body
- * @param isCluster whether three nodes are one broker
- * @param isKept whether the data directory is left behind
+ * @param ratePerSecond the total send rate; 0 for unthrottled
+ * @param bodyLength the size of each message body
+ * @param isCluster whether to run a three-node cluster
+ * @param isKept whether the data directory is kept afterwards
  */
 public record DemoSettings(
         String mainClass, Duration duration, int ratePerSecond, int bodyLength, boolean isCluster, boolean isKept) {}

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Copies and removes directories with all that is in them. */
+/** Copies and deletes directory trees. */
 final class Directories {
     private Directories() {}
 

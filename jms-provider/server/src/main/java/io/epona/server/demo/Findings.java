@@ -3,19 +3,20 @@ package io.epona.server.demo;
 import java.util.List;
 
 /**
- * What a ledger shows, in messages; a topic's message counts once for each subscription that lost or doubled it.
+ * The result of a ledger check, in messages. A topic's message counts once for each subscription that lost or
+ * duplicated it.
  *
- * @param sent sends that were begun
+ * @param sent sends that were started
  * @param confirmed sends that the broker confirmed
- * @param rolledBack sends that were refused or rolled back
- * @param unknown sends whose outcome nobody learned
+ * @param rolledBack sends that were rejected or rolled back
+ * @param unknown sends with an unknown outcome
  * @param consumed deliveries that were acknowledged or committed
  * @param lost confirmed and never consumed
- * @param duplicated delivered again after they had been consumed
+ * @param duplicated redelivered after they had been consumed
  * @param reordered delivered after a later message of the same producer
- * @param phantom delivered though they were rolled back, or never sent
- * @param torn transactions of unknown outcome that arrived in part
- * @param examples the first few faults, in words
+ * @param phantom delivered although they were rolled back, or never sent
+ * @param torn transactions with an unknown outcome that arrived partially
+ * @param examples descriptions of the first few violations
  */
 record Findings(
         long sent,

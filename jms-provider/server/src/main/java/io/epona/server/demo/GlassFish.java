@@ -9,13 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** GlassFish, and Payara, which comes from it: with a domain of its own, on any free ports. */
+/** Runs GlassFish or its derivative Payara, in a domain of its own on free ports. */
 final class GlassFish implements JakartaServer {
     private static final String DOMAIN = "domain1";
     private static final Pattern PORT = Pattern.compile("port=\"\\d{4}\"");
     private static final int PORT_COUNT = 12;
     private static final Pattern ADMIN = Pattern.compile("port=\"(\\d+)\" protocol=\"admin-listener\"");
-    /** What the server adds by itself when it starts first, but that broker would listen on all interfaces. */
+    /** The server would add this on its first start, but with a broker that listens on all interfaces. */
     private static final String OWN_BROKER = "<jms-service type=\"EMBEDDED\" default-jms-host=\"default_JMS_host\">"
             + "<jms-host name=\"default_JMS_host\" host=\"127.0.0.1\" port=\"7676\"/></jms-service>";
 
@@ -109,7 +109,7 @@ final class GlassFish implements JakartaServer {
                 GlassFish::hasStarted);
     }
 
-    /** It looks for those in doubt when it starts, and H2 finishes one of them each time. */
+    /** It recovers in-doubt transactions only at startup, and H2 completes only one each time. */
     @Override
     public boolean finishesDatabase() {
         return false;

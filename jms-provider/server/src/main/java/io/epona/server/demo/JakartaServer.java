@@ -6,16 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * An application server with Epona's adapter and the sample application, in a process of its own and a directory of its own;
- * the unpacked archive is only read. It listens on the loopback interface alone. Confined to one thread but for the end of
- * its process.
+ * An application server process with Epona's resource adapter and the sample application. It writes only to its own
+ * directory, and listens only on loopback. Confined to one thread, except for killing its process.
  */
 public interface JakartaServer {
     /**
-     * Knows it by its scripts.
+     * Detects the kind of server by its scripts.
      *
-     * @param home where the archive was unpacked
-     * @param directory an empty one for all that the server writes
+     * @param home where the server was unpacked
+     * @param directory an empty directory for everything that the server writes
      */
     static JakartaServer of(Path home, Path directory, int brokerPort) throws IOException {
         Path scripts = home.resolve("bin");
@@ -32,20 +31,20 @@ public interface JakartaServer {
         return System.getProperty("epona.server.java", System.getProperty("java.home"));
     }
 
-    /** Configures it, and hands it adapter and application. */
+    /** Configures the server, and deploys the adapter and the application. */
     void prepare(ServerDemoSettings settings) throws IOException, InterruptedException;
 
-    /** Hands it one more archive, before it is configured. */
+    /** Adds another archive to deploy; call it before {@link #prepare}. */
     void add(Path archive) throws IOException;
 
     /**
-     * Starts it, also again; returns when the application runs.
+     * Starts or restarts the server, and returns when the application runs.
      *
-     * @param options further ones of its JVM
+     * @param options additional JVM options
      */
     void start(String brokerUri, List<String> options) throws IOException, InterruptedException;
 
-    /** Whether it finishes all that is in doubt in an H2 database, which makes this hard. */
+    /** Whether the server's recovery completes all in-doubt transactions in an H2 database. */
     boolean finishesDatabase();
 
     /** Ends it with SIGKILL, if it runs. */
@@ -56,6 +55,6 @@ public interface JakartaServer {
     /** Its process, which may have been started several times. */
     ServerProcess process();
 
-    /** That of the sample application. */
+    /** The sample application's database. */
     OrdersDatabase database();
 }

@@ -8,17 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What was sent and what arrived, and the judgement on it: everything confirmed arrived exactly once, nothing that was
- * rolled back arrived, each producer's messages arrived in their order, and a transaction whose outcome nobody learned
- * arrived whole or not at all.
+ * Records what was sent and received, and checks it: every confirmed message arrived exactly once, no rolled-back one
+ * arrived, each producer's messages arrived in order, and a transaction with an unknown outcome arrived completely or
+ * not at all.
  *
- * <p>A queue is one subscription, however many consumers share it; each subscription of a topic is one of its own, and
- * has to get every message. Order is judged for each consumer by itself; where a queue has several consumers, one that
- * loses its connection may give unseen messages back behind messages that another has seen, so where order is to be
- * judged a subscription has one consumer, or what a producer sends to it is a group.
+ * <p>A queue counts as one subscription, however many consumers share it; each subscription of a topic must get every
+ * message. Order is checked per consumer. With several consumers on a queue, a disconnect may requeue unseen messages
+ * behind ones that another consumer has seen; so order is checked only with one consumer, or within a message group.
  *
- * <p>Streams and logs are made by any thread before the workers start and belong to one worker each; the counts are
- * thread-safe; {@link #check} is called once the workers have ended.
+ * <p>Any thread creates the streams and logs before the workers start, and each belongs to one worker. The counts are
+ * thread-safe. Call {@link #check} after the workers have stopped.
  */
 final class Ledger {
     /** The consumers of a queue, or of one subscription of a topic. */

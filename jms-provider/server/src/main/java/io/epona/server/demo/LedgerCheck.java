@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One judgement of a ledger: reads every log, then compares it with what was sent. Used once. */
+/** One check of a ledger: reads every consumer's log, and compares it with what was sent. Single use. */
 final class LedgerCheck {
     private static final int EXAMPLE_LIMIT = 5;
 
@@ -65,8 +65,8 @@ final class LedgerCheck {
                 tallies.put(stream.id(), new StreamTally(stream, isShared));
             }
         }
-        // A message that was given back may come later than its successors, to any consumer; so all that was given back
-        // is gathered before order is judged.
+        // A requeued message may arrive after its successors, at any consumer; so collect all requeues before checking
+        // the order.
         for (ReceivedLog log : subscription.logs()) {
             log.read(new ReturnReader(tallies));
         }
@@ -131,7 +131,7 @@ final class LedgerCheck {
         }
     }
 
-    /** Notes what was given back. */
+    /** Collects the requeued messages. */
     private record ReturnReader(Map<Integer, StreamTally> tallies) implements ReceivedLog.Reader {
         @Override
         public void delivery(int stream, int sequence, Settlement settlement) {
@@ -147,7 +147,7 @@ final class LedgerCheck {
         }
     }
 
-    /** Judges each delivery of one log. */
+    /** Checks each delivery of one log. */
     private final class DeliveryReader implements ReceivedLog.Reader {
         private final Ledger.Subscription subscription;
         private final Map<Integer, StreamTally> tallies;

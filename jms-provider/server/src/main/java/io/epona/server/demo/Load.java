@@ -8,15 +8,15 @@ import jakarta.jms.Session;
 import java.util.List;
 
 /**
- * What the workers of a run share.
+ * The state and parameters that the workers of a run share.
  *
- * @param factory makes each worker's connection
- * @param ledger where each worker has its accounts
- * @param outage told of what is confirmed and delivered
- * @param latencies told how long sends took that waited to be confirmed
- * @param bodyLength length of each message's body
- * @param intervalNs time between two sends of a producer; 0: as fast as it can
- * @param batch messages in a transaction
+ * @param factory creates each worker's connection
+ * @param ledger where the workers record their messages
+ * @param outage is notified of confirmations and deliveries
+ * @param latencies records the latency of blocking sends
+ * @param bodyLength the size of each message body
+ * @param intervalNs the time between two sends of a producer; 0 for unthrottled
+ * @param batch the number of messages in a transaction
  */
 record Load(
         ConnectionFactory factory,

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Open Liberty; without a web application it listens nowhere. */
+/** Runs Open Liberty, which opens no port without a web application. */
 final class OpenLiberty implements JakartaServer {
     private final Path home;
     private final Path users;

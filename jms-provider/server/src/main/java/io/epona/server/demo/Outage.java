@@ -3,8 +3,8 @@ package io.epona.server.demo;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * When the broker was last killed, and when its clients noticed that it is back. Times are those of
- * {@link System#nanoTime()}; 0 stands for "not yet". Thread-safe.
+ * Measures the last outage, from the kill of the broker until its clients were served again. Times are those of {@link
+ * System#nanoTime()}; 0 means "not yet". Thread-safe.
  */
 final class Outage {
     private final AtomicLong firstConfirmNs = new AtomicLong();

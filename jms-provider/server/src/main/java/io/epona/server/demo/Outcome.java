@@ -2,10 +2,10 @@ package io.epona.server.demo;
 
 /** What a producer learned about a message it sent. */
 enum Outcome {
-    /** No answer, or an answer that leaves it open: the message may arrive once, or not. */
+    /** No response, or an inconclusive one: the message may arrive once, or not at all. */
     UNKNOWN,
     /** The broker confirmed it: the message must arrive exactly once. */
     CONFIRMED,
-    /** The transaction was rolled back, or the send refused: the message must never arrive. */
+    /** The transaction was rolled back, or the send rejected: the message must never arrive. */
     ROLLED_BACK
 }

@@ -4,8 +4,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * The times at which a producer intends to send: evenly spaced, whether or not it keeps up, so that a send that had to
- * wait for the one before it counts from when it was due. Confined to one thread.
+ * A producer's intended send times. They are evenly spaced even if it falls behind, so that latency counts from when a
+ * send was due (no coordinated omission). Confined to one thread.
  */
 final class Pace {
     private static final long MAX_PARK_NS = 50_000_000;

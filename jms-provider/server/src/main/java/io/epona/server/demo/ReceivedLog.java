@@ -3,8 +3,8 @@ package io.epona.server.demo;
 import java.util.Arrays;
 
 /**
- * What one consumer was given, in that order, and how it ended. Confined to the consumer's thread; others look only
- * after that thread has ended.
+ * The deliveries to one consumer, in order, and how each was settled. Confined to the consumer's thread; others read it
+ * only after that thread has ended.
  */
 final class ReceivedLog {
     /** Reads a log from its start. */

@@ -6,9 +6,9 @@ import java.io.PrintWriter;
 import java.util.Locale;
 
 /**
- * The showcase of a Jakarta EE server: the {@link Shop}'s server is killed in the middle of its work and started again.
+ * The application server demo: the {@link Shop}'s server is killed under load and restarted.
  *
- * <p>Single use. {@link #run} blocks; {@link #close} may be called from another thread while it does.
+ * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently.
  */
 public final class ServerDemo implements Closeable {
     private final ServerDemoSettings settings;

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the showcase of a Jakarta EE server needs.
+ * The parameters of the application server demo.
  *
  * @param mainClass the class whose {@code run} command is the broker
- * @param home where the server's archive was unpacked
- * @param configuration what configures the server: a script for WildFly or GlassFish, the {@code server.xml} of Open Liberty
- * @param adapter the resource adapter's archive
- * @param application the archive of the application, which answers each order of the queue {@code orders}
+ * @param home where the server was unpacked
+ * @param configuration a script for WildFly or GlassFish, or the {@code server.xml} of Open Liberty
+ * @param adapter the resource adapter archive
+ * @param application the application archive, which replies to each message in the queue {@code orders}
  * @param orders how many orders are sent
  */
 public record ServerDemoSettings(
@@ -21,9 +21,9 @@ public record ServerDemoSettings(
     private static final int ORDERS = 1_000;
 
     /**
-     * Those of WildFly, as the build of the sources has left them.
+     * The settings for the WildFly that the source build has unpacked.
      *
-     * @param main the class whose {@code run} command is the broker; its archive lies where the build has put it
+     * @param main the class whose {@code run} command is the broker; its jar must be in the build directory
      * @throws IOException if something is missing
      */
     public static ServerDemoSettings wildFly(Class<?> main) throws IOException {

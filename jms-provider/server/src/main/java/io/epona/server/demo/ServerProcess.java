@@ -87,7 +87,7 @@ final class ServerProcess {
         return COMPLAINT.matcher(line).find();
     }
 
-    /** What it has to complain about, shortened. */
+    /** Its warnings and errors, truncated. */
     List<String> complaints() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path log : logs) {

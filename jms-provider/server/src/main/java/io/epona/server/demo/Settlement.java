@@ -1,11 +1,11 @@
 package io.epona.server.demo;
 
-/** How a consumer's deliveries ended. */
+/** How a consumer's deliveries were settled. */
 enum Settlement {
-    /** Acknowledged or committed: they must not come again. */
+    /** Acknowledged or committed: they must not be redelivered. */
     CONSUMED,
-    /** Rolled back: they must come again. */
+    /** Rolled back: they must be redelivered. */
     RETURNED,
-    /** The answer to the acknowledgement or commit was lost: they may come again, or not. */
+    /** The response to the acknowledgement or commit was lost: they may be redelivered or not. */
     UNKNOWN
 }

@@ -24,11 +24,11 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * The sample application in a Jakarta EE server, with a broker and a database: a message-driven bean writes each order into
- * the database and answers it, in one distributed transaction. Server and broker can be killed at any time and started again;
- * in the end there is one row and one answer for each order.
+ * Runs the sample application in an application server, with a broker and a database: a message-driven bean stores each
+ * order and replies to it in one XA transaction. Server and broker can be killed and restarted at any time; in the end
+ * each order must have one row and one reply.
  *
- * <p>Confined to one thread, but for {@link #close}.
+ * <p>Confined to one thread, except for {@link #close}.
  */
 public final class Shop implements Closeable {
     private static final long ANSWER_LIMIT_MS = 60_000;
@@ -150,7 +150,10 @@ public final class Shop implements Closeable {
         }
     }
 
-    /** Takes all answers, waits until neither broker nor database waits for a decision, and looks for answers that come twice. */
+    /**
+     * Receives all replies, waits until neither broker nor database has in-doubt transactions, and checks for duplicate
+     * replies.
+     */
     public void finish() throws IOException, InterruptedException {
         receive(settings.orders());
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RECOVERY_LIMIT_MS);
@@ -216,7 +219,7 @@ public final class Shop implements Closeable {
         if (!isClean) {
             server.process().complaints().forEach(out::println);
         }
-        out.println(isClean ? "Nothing was lost or doubled." : "Something was lost, doubled or left in doubt.");
+        out.println(isClean ? "Nothing was lost or duplicated." : "Something was lost, doubled or left in doubt.");
         out.flush();
         return isClean;
     }

@@ -3,9 +3,9 @@ package io.epona.server.demo;
 import java.io.IOException;
 import java.util.List;
 
-/** What the showcase kills. Starting and killing is for one thread; closing may come from another meanwhile. */
+/** The broker or cluster that the demo kills. One thread starts and kills it; another may close it concurrently. */
 interface Victim extends AutoCloseable {
-    /** Starts it, and waits until it serves. */
+    /** Starts it, and waits until it accepts clients. */
     void start() throws IOException, InterruptedException;
 
     /** Where clients connect to. */
@@ -17,10 +17,10 @@ interface Victim extends AutoCloseable {
     /** How often it should be killed. */
     int killCount();
 
-    /** Kills with SIGKILL whoever serves; what was done. */
+    /** Kills the broker or the leader with SIGKILL, and describes that. */
     String kill();
 
-    /** Waits until clients are served again; what has happened. */
+    /** Restarts it, waits until clients are served again, and describes that. */
     String revive() throws IOException, InterruptedException;
 
     /** Ends it, also while it starts, which then fails. */

@@ -4,7 +4,7 @@ import io.epona.protocol.WaitTimeouts;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for conditions that nobody signals. */
+/** Polls conditions that are not signalled. */
 final class Waiting {
     private static final long PARK_NS = 2_000_000;
 

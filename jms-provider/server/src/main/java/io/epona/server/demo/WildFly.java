@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** WildFly, on any free ports. */
+/** Runs WildFly on free ports. */
 final class WildFly implements JakartaServer {
     private static final String APPLICATION = "orders.jar";
-    /** It says of an application that has failed, too, that it is deployed, but not this. */
+    /** WildFly also reports a failed application as deployed, but logs this only on success. */
     private static final String BEAN_STARTED = "WFLYEJB0042";
 
     private final Path home;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A thread that runs one producer or consumer until it is told to stop, and keeps what it failed with. */
+/** A thread that runs one producer or consumer until it is stopped, and keeps its failure. */
 final class Worker {
     /** What a worker does: opens its connection, then asks before each step whether it may go on, and closes it. */
     interface Job {
