@@ -39,6 +39,7 @@
         <module>jms-provider/client</module>
         <module>jms-provider/broker</module>
         <module>cluster-aeron</module>
+        <module>jms-provider/demo</module>
         <module>jms-provider/server</module>
         <module>ra-adapter</module>
         <module>javax/client</module>
@@ -130,6 +131,11 @@
             <dependency>
                 <groupId>io.epona</groupId>
                 <artifactId>epona-cluster</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-demo</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -68,6 +68,11 @@
             </dependency>
             <dependency>
                 <groupId>io.epona</groupId>
+                <artifactId>epona-demo</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
                 <artifactId>epona-ra</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -32,6 +32,10 @@
             <artifactId>epona-client</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-demo</artifactId>
+        </dependency>
+        <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>
@@ -46,10 +50,6 @@
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.hdrhistogram</groupId>
-            <artifactId>HdrHistogram</artifactId>
         </dependency>
         <!-- For the client of the first release, which uses Netty under its original names. -->
         <dependency>

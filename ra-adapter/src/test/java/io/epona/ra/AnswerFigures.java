@@ -1,7 +1,7 @@
 package io.epona.ra;
 
+import io.epona.demo.appserver.ServerDemoSettings;
 import io.epona.server.cli.EponaCli;
-import io.epona.server.demo.ServerDemoSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;

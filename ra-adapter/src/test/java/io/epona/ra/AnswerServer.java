@@ -1,9 +1,9 @@
 package io.epona.ra;
 
+import io.epona.demo.appserver.JakartaServer;
+import io.epona.demo.appserver.ServerDemoSettings;
 import io.epona.perf.provider.Presets;
 import io.epona.perf.provider.Target;
-import io.epona.server.demo.JakartaServer;
-import io.epona.server.demo.ServerDemoSettings;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.URI;

@@ -3,8 +3,8 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.demo.ServerDemoSettings;
-import io.epona.server.demo.Shop;
+import io.epona.demo.appserver.ServerDemoSettings;
+import io.epona.demo.appserver.Shop;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,8 +2,8 @@ package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.demo.appserver.Shop;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.demo.Shop;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.Queue;

@@ -1,8 +1,8 @@
 package io.epona.ra;
 
-import io.epona.server.demo.FreePort;
-import io.epona.server.demo.ServerDemoSettings;
-import io.epona.server.demo.Shop;
+import io.epona.demo.FreePort;
+import io.epona.demo.appserver.ServerDemoSettings;
+import io.epona.demo.appserver.Shop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.demo.appserver.ServerDemo;
+import io.epona.demo.appserver.ServerDemoSettings;
 import io.epona.server.cli.EponaCli;
-import io.epona.server.demo.ServerDemo;
-import io.epona.server.demo.ServerDemoSettings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

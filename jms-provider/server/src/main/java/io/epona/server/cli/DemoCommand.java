@@ -1,11 +1,11 @@
 package io.epona.server.cli;
 
+import io.epona.demo.Demo;
+import io.epona.demo.DemoSettings;
+import io.epona.demo.appserver.ServerDemo;
+import io.epona.demo.appserver.ServerDemoSettings;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.Version;
-import io.epona.server.demo.Demo;
-import io.epona.server.demo.DemoSettings;
-import io.epona.server.demo.ServerDemo;
-import io.epona.server.demo.ServerDemoSettings;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Interruption;
 import io.epona.server.shell.LogOptions;

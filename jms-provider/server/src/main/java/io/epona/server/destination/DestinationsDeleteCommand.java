@@ -1,9 +1,9 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.demo.Destinations;
 import io.epona.server.shell.AdminOptions;
 import io.epona.server.shell.CommandException;
+import io.epona.server.shell.Destinations;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Verbose;
 import io.epona.server.shell.VersionLine;

@@ -1,9 +1,9 @@
 package io.epona.server.message;
 
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.demo.Destinations;
 import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ConnectionOptions;
+import io.epona.server.shell.Destinations;
 import io.epona.server.shell.ExitCode;
 import io.epona.server.shell.Interruption;
 import io.epona.server.shell.LogOptions;

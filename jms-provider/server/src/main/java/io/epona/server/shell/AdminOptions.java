@@ -2,7 +2,6 @@ package io.epona.server.shell;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.demo.Destinations;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;

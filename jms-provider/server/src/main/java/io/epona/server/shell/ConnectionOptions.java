@@ -1,7 +1,6 @@
 package io.epona.server.shell;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.demo.Destinations;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.epona.server.fault;
 
-import io.epona.server.demo.LedgerLoad;
-import io.epona.server.demo.ReleasedClient;
+import io.epona.demo.LedgerLoad;
+import io.epona.demo.ReleasedClient;
 import io.epona.server.fault.Fault.Needs;
 import io.epona.server.model.ModelBroker;
 import java.nio.file.Path;

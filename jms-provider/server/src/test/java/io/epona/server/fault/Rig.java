@@ -1,7 +1,7 @@
 package io.epona.server.fault;
 
+import io.epona.demo.LedgerLoad;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.demo.LedgerLoad;
 import io.epona.server.model.ModelBroker;
 import java.nio.file.Path;
 import java.util.List;

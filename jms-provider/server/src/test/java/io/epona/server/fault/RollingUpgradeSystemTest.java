@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.epona.broker.store.EffectsFormat;
+import io.epona.demo.LedgerLoad;
+import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.demo.LedgerLoad;
-import io.epona.server.demo.ReleasedClient;
 import io.epona.server.jvm.QuickJvm;
 import jakarta.jms.JMSException;
 import java.io.File;

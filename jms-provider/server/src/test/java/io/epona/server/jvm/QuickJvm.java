@@ -2,7 +2,7 @@ package io.epona.server.jvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.server.JitOptions;
+import io.epona.demo.JitOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,0 @@
-/**
- * The failover demo, and the ledger and process control that the system tests share with it. Entry type: {@link
- * io.epona.server.demo.Demo}. Each worker has its own thread and connection.
- */
-package io.epona.server.demo;

@@ -1,0 +1,99 @@
+package io.epona.demo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import jakarta.jms.ConnectionFactory;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Producers and consumers that work across faults. None may see an exception, and their ledger must balance. */
+public final class LedgerLoad implements AutoCloseable {
+    private static final int BODY_SIZE = 2048;
+    private static final int BATCH = 10;
+    private static final long SEND_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** More messages than can be in flight, so that some of them were sent after the wait began. */
+    private static final int PROGRESS = 3 * BATCH;
+
+    private final Ledger ledger = new Ledger();
+    private final Crew crew = new Crew(ledger);
+    private final AtomicLong longestPauseNs = new AtomicLong();
+
+    /** Returns when all workers are connected. The names of their queues start with the prefix. */
+    public LedgerLoad(ConnectionFactory factory, String prefix) throws InterruptedException {
+        Outage outage = new Outage();
+        Load load = new Load(factory, ledger, outage, new SendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
+        List<String> queues = Stream.of("auto", "transacted", "groups")
+                .map(name -> "queue://" + prefix + name)
+                .toList();
+        crew.startConsumer("auto", new AutoConsumer(load, queues.get(0)));
+        crew.startConsumer("transacted", new TransactedConsumer(load, queues.get(1)));
+        crew.startConsumer("group-1", new AutoConsumer(load, queues.get(2)));
+        crew.startConsumer("group-2", new TransactedConsumer(load, queues.get(2)));
+        crew.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", queues)));
+        crew.startProducer("batches", new TransactedProducer(load, load.streams("batches", queues)));
+        crew.startProducer("pauses", this::measurePauses);
+        crew.awaitBegun();
+    }
+
+    private void measurePauses(BooleanSupplier isRunning) {
+        long count = 0;
+        long changedNs = System.nanoTime();
+        while (isRunning.getAsBoolean()) {
+            LockSupport.parkNanos(SAMPLE_INTERVAL_NS);
+            long nowNs = System.nanoTime();
+            longestPauseNs.accumulateAndGet(nowNs - changedNs, Math::max);
+            if (ledger.confirmedCount() != count) {
+                count = ledger.confirmedCount();
+                changedNs = nowNs;
+            }
+        }
+    }
+
+    /** The longest time without a confirmed send since the last call. */
+    public long takeLongestPauseMs() {
+        return TimeUnit.NANOSECONDS.toMillis(longestPauseNs.getAndSet(0));
+    }
+
+    /** A condition that holds once new messages were confirmed and consumed. It throws if a worker has failed. */
+    public BooleanSupplier progress() {
+        long confirmed = ledger.confirmedCount();
+        long consumed = ledger.consumedCount();
+        return () -> {
+            assertEquals(List.of(), crew.failures(), "clients have failed");
+            return ledger.confirmedCount() > confirmed + PROGRESS && ledger.consumedCount() > consumed + PROGRESS;
+        };
+    }
+
+    /**
+     * Stops the producers, consumes the rest, and checks the ledger.
+     *
+     * @return the number of confirmed messages
+     */
+    public long finish() throws InterruptedException {
+        crew.stopProducers();
+        crew.drain();
+        crew.stopConsumers();
+        Findings findings = ledger.check();
+        assertEquals(List.of(), crew.failures(), () -> "clients have failed: " + findings);
+        assertTrue(findings.isClean(), () -> "ledger does not balance: " + findings);
+        return findings.confirmed();
+    }
+
+    /** Stops the workers without checking the ledger. */
+    @Override
+    public void close() {
+        try {
+            crew.stopProducers();
+            crew.stopConsumers();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

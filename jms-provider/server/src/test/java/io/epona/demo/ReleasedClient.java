@@ -1,0 +1,57 @@
+package io.epona.demo;
+
+import jakarta.jms.ConnectionFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+
+/** The client of a past release: its own classes, and for all others those that tests have. */
+public final class ReleasedClient extends URLClassLoader {
+    private static final String CLASSES = "client-of-protocol-7.jar.gz";
+    private static final String OWN = "io.epona.";
+
+    /** @param jars of the release */
+    public ReleasedClient(List<Path> jars) throws IOException {
+        super(new URL[0], ReleasedClient.class.getClassLoader());
+        for (Path jar : jars) {
+            addURL(jar.toUri().toURL());
+        }
+    }
+
+    /**
+     * The client of protocol 7, built from commit 315fe54.
+     *
+     * @param directory where its classes are unpacked
+     */
+    public static ReleasedClient first(Path directory) throws IOException {
+        Path jar = directory.resolve("client.jar");
+        try (InputStream packed = ReleasedClient.class.getResourceAsStream(CLASSES);
+                InputStream classes = new GZIPInputStream(packed)) {
+            Files.copy(classes, jar, StandardCopyOption.REPLACE_EXISTING);
+        }
+        return new ReleasedClient(List.of(jar));
+    }
+
+    public ConnectionFactory factory(String uri) throws ReflectiveOperationException {
+        return (ConnectionFactory) loadClass("io.epona.jms.EponaConnectionFactory")
+                .getConstructor(String.class)
+                .newInstance(uri);
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.startsWith(OWN)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
+        }
+    }
+}
