@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that say whom a broker serves and what they may do. Any thread.
+ * The users file and the permissions file of a broker. Any thread.
  *
- * @param rights null for none
+ * @param rights null if there is no permissions file
  */
 record AccessFiles(Path users, Path rights, boolean isAnonymousAllowed) {
     private static final Logger LOGGER = LoggerFactory.getLogger(AccessFiles.class);
 
-    /** Is another one when a file was changed, replaced or taken away. */
+    /** Returns a value that changes when a file is modified, replaced or deleted. */
     List<Object> stamp() {
         List<Object> stamp = new ArrayList<>();
         for (Path file : rights == null ? List.of(users) : List.of(users, rights)) {
@@ -37,7 +37,7 @@ record AccessFiles(Path users, Path rights, boolean isAnonymousAllowed) {
         return stamp;
     }
 
-    /** @throws IllegalArgumentException if a file cannot be read or understood, saying which one and where */
+    /** @throws IllegalArgumentException if a file is unreadable or invalid; the message names the file and line */
     Users read() {
         try {
             List<User> all = UsersFile.read(users);

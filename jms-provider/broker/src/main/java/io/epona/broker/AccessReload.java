@@ -17,13 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a broker know its users and their rights anew, when somebody asks and when their files have changed. A file with a
- * mistake changes nothing. Thread-safe.
+ * Reloads users and permissions, on request and when their files change. An invalid file changes nothing. Thread-safe.
  */
 final class AccessReload implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AccessReload.class);
 
-    /** How often the files are looked at. */
+    /** The polling interval for the files. */
     static final long LOOK_MS = 1_000;
 
     private static final long LOOP_TIMEOUT_MS = 10_000;
@@ -42,15 +41,15 @@ final class AccessReload implements AutoCloseable {
     });
     private volatile Users users;
     private BrokerCore core;
-    /** Of the files as they were read last. */
+    /** The files' stamp at the last read. */
     private List<Object> readStamp;
-    /** Of the files as they were looked at last. */
+    /** The files' stamp at the last poll. */
     private List<Object> seenStamp;
 
     /**
      * Reads the files for the first time.
      *
-     * @throws IllegalArgumentException if one cannot be read or understood, saying which one and where
+     * @throws IllegalArgumentException if a file is unreadable or invalid; the message names the file and line
      */
     AccessReload(AccessFiles files, BrokerLoop loop) {
         this.files = files;
@@ -60,26 +59,32 @@ final class AccessReload implements AutoCloseable {
         AccessAudit.noteStart(users);
     }
 
-    /** Those that are in force. */
+    /** Returns the current users. */
     Users users() {
         return users;
     }
 
-    /** Tells the core of all changes from now on. */
+    /** Starts applying changes to the core. */
     synchronized void start(BrokerCore started) {
         core = started;
         core.reloadBy(this::reloadOnRequest);
         thread.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Takes what has changed since the first reading: to recover a broker can take long, and to follow a leader months. */
+    /**
+     * Applies changes made since the first read: recovery can take long, and a node may have been a follower for
+     * months.
+     */
     synchronized void catchUp() {
         if (!files.stamp().equals(readStamp)) {
             reload(BY_FILE);
         }
     }
 
-    /** A file that has changed since the last look may be half written, and is left alone until the next. */
+    /**
+     * A file that has changed since the last poll may be half written, so it is read only once it has been stable for
+     * one interval.
+     */
     private synchronized void look() {
         List<Object> stamp = files.stamp();
         boolean isSettled = stamp.equals(seenStamp);
@@ -89,7 +94,7 @@ final class AccessReload implements AutoCloseable {
         }
     }
 
-    /** Reads the files. Blocks until what they say is in force; returns what is wrong with them, null if nothing is. */
+    /** Reads the files and blocks until they are applied. Returns the error text, or null on success. */
     synchronized String reload(String trigger) {
         String problem = readFiles(trigger);
         // The handler of a request writes this line itself, with the user.
@@ -109,7 +114,7 @@ final class AccessReload implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             problem = e.getMessage();
         } catch (InterruptedException | ExecutionException | TimeoutException | RuntimeException e) {
-            // The broker is being stopped, or has failed.
+            // The broker is stopping or has failed.
             problem = "broker does not take them: cause=" + e;
         }
         LOGGER.error("users and rights stay as they were: {}", problem);
@@ -120,7 +125,7 @@ final class AccessReload implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Void> isInForce = new CompletableFuture<>();
         loop.schedule(0, () -> {
-            // Here, because the change takes effect even if the caller has stopped waiting.
+            // Audit here, because the change takes effect even if the caller has stopped waiting.
             AccessAudit.noteChanges(users, read, trigger);
             core.changeUsers(read);
             users = read;
@@ -129,7 +134,7 @@ final class AccessReload implements AutoCloseable {
         isInForce.get(LOOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Likewise, without blocking. */
+    /** Reloads without blocking the caller. */
     private void reloadOnRequest(Consumer<String> onEnd) {
         thread.execute(() -> onEnd.accept(reload(BY_REQUEST)));
     }

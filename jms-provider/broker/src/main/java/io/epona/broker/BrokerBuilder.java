@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The settings of an {@link EponaBroker}. Not thread-safe. */
+/** Configures and starts an {@link EponaBroker}. Not thread-safe. */
 public final class BrokerBuilder {
     private static final long DEFAULT_SCRUB_RATE = 4 * 1024 * 1024;
 
@@ -46,58 +46,58 @@ public final class BrokerBuilder {
 
     BrokerBuilder() {}
 
-    /** Keeps everything in this directory, which is created if need be. */
+    /** Stores all data in this directory, which is created if it does not exist. */
     public BrokerBuilder dataDirectory(Path dataDirectory) {
         directory = dataDirectory;
         return this;
     }
 
-    /** Keeps nothing on disk: what is in the broker ends with it. */
+    /** Stores nothing on disk: all messages are lost when the broker stops. */
     public BrokerBuilder inMemory() {
         isInMemory = true;
         return this;
     }
 
-    /** The host name or address to listen on; 127.0.0.1 by default. */
+    /** Sets the host name or address to listen on. The default is 127.0.0.1. */
     public BrokerBuilder host(String hostName) {
         host = hostName;
         return this;
     }
 
-    /** The port to listen on; 7667 by default, 0 for any that is free. */
+    /** Sets the port to listen on; 0 selects a free port. The default is 7667. */
     public BrokerBuilder port(int portNumber) {
         port = portNumber;
         return this;
     }
 
-    /** Has the port speak TLS, and nothing else. */
+    /** Requires TLS on the broker's port. */
     public BrokerBuilder tls(ServerTls settings) {
         tls = settings;
         return this;
     }
 
-    /** Listens on a further port, 0 for any that is free, and speaks TLS there; the other one goes on without. */
+    /** Listens for TLS on an additional port; 0 selects a free port. The main port stays unencrypted. */
     public BrokerBuilder tls(ServerTls settings, int portNumber) {
         tlsPort = portNumber;
         return tls(settings);
     }
 
-    /** Serves clients of this JVM only. */
+    /** Disables TCP, so that only clients in this JVM can connect. */
     public BrokerBuilder withoutTcp() {
         usesTcp = false;
         return this;
     }
 
-    /** Serves clients of this JVM under {@code vm://name}, too. */
+    /** Also accepts clients in this JVM at {@code vm://name}. */
     public BrokerBuilder vmName(String name) {
         vmName = name;
         return this;
     }
 
     /**
-     * Starts a broker; on return clients can connect.
+     * Starts the broker. Clients can connect when this method returns.
      *
-     * @throws BrokerStartException if it cannot start; nothing of it is left then
+     * @throws BrokerStartException if the broker cannot start; its resources have then been released
      */
     public EponaBroker start() throws BrokerStartException {
         boolean isBare = ThreadTraces.areNone();
@@ -147,27 +147,30 @@ public final class BrokerBuilder {
         return new BrokerStartException(Reason.INVALID_SETTING, message);
     }
 
-    /** What sends, commits and acknowledgements wait for, unless a message asks for another level; FSYNC by default. */
+    /**
+     * Sets the durability level that sends, commits and acknowledgements wait for, unless a message requests another.
+     * The default is FSYNC.
+     */
     public BrokerBuilder durability(Durability level) {
         durability = level;
         return this;
     }
 
-    /** How queues and topics behave: whether they are created on first use, what becomes of messages that come back. */
+    /** Sets the behavior of queues and topics, such as auto-creation and redelivery. */
     public BrokerBuilder destinations(DestinationSettings settings) {
         destinations = settings;
         return this;
     }
 
-    /** How much the broker keeps and how many it serves; in doubt {@link Limits#defaults()}. */
+    /** Sets the limits on storage and clients. The default is {@link Limits#defaults()}. */
     public BrokerBuilder limits(Limits newLimits) {
         limits = newLimits;
         return this;
     }
 
     /**
-     * How much of the process the broker may use; {@link Budgets#ofProcess()} by default. Set less if the application needs
-     * more than a third of the heap, or runs several brokers.
+     * Sets the share of the process's resources that the broker may use. The default is {@link Budgets#ofProcess()}.
+     * Set less if the application needs more than a third of the heap, or runs several brokers.
      */
     public BrokerBuilder budgets(Budgets newBudgets) {
         budgets = newBudgets;
@@ -185,7 +188,7 @@ public final class BrokerBuilder {
                 process.heap() + Math.max(0, memory - Limits.defaults().memory()));
     }
 
-    /** How long what a lost connection holds is kept for it; 5,000 ms by default. */
+    /** Sets how long the unacknowledged messages of a lost connection stay reserved for it. The default is 5,000 ms. */
     public BrokerBuilder resumeGraceMs(int graceMs) {
         resumeGraceMs = graceMs;
         return this;
@@ -200,8 +203,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Serves the users in this file, who prove that they know their passwords; it is read again when it changes. Without one, everybody
-     * is served and may do everything.
+     * Authenticates clients against this users file, which is reloaded when it changes. Without a users file, every
+     * client is accepted and has all permissions.
      */
     public BrokerBuilder users(Path file) {
         users = file;
@@ -209,8 +212,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Has the rules in this file say which role may do what where; a broker with users only. Without one, everybody may send
-     * and receive everywhere, and the role {@code admin} administers.
+     * Authorizes clients by the rules in this permissions file; requires a users file. Without rules, every client may
+     * send to and receive from every destination, and the role {@code admin} administers.
      */
     public BrokerBuilder rights(Path file) {
         rights = file;
@@ -218,8 +221,11 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Whether a broker with users also serves clients without one, who may send and receive. By default it does not; a broker
-     * without users always does. If that one can be reached from other machines, it warns, unless this says that it is meant.
+     * Sets whether a broker with users also accepts anonymous clients, which may send and receive. The default is
+     * false.
+     *
+     * <p>A broker without users always accepts them. It logs a warning if it is reachable from other machines, unless
+     * this is set to true.
      */
     public BrokerBuilder anonymous(boolean isAllowed) {
         isAnonymousAllowed = isAllowed;
@@ -239,8 +245,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * How long a branch of a distributed transaction may take until it is prepared, if its client asks for nothing else;
-     * five minutes by default. Then it is rolled back.
+     * Sets the default timeout of an XA branch, which is rolled back if it is not prepared in time. A client may
+     * request another timeout. The default is five minutes.
      */
     public BrokerBuilder transactionTimeout(Duration timeout) {
         transactions = new CoreSettings.Transactions(timeout.toMillis(), transactions.outcomeRetentionMs());
@@ -248,8 +254,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * How long the broker knows how a branch of a distributed transaction ended, to be asked again; an hour by default. As
-     * long, but for two minutes at least, it knows what clients had sent and committed that were lost.
+     * Sets how long the broker retains the outcome of a completed XA branch, for repeated requests. The default is one
+     * hour. The record of a lost client's sends and commits is retained equally long, but for at least two minutes.
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
         transactions = new CoreSettings.Transactions(transactions.timeoutMs(), retention.toMillis());
@@ -268,7 +274,7 @@ public final class BrokerBuilder {
         return durability;
     }
 
-    /** How many bytes of the journal the daily scrub checks per second at most; 0 turns it off. The default is 4 MiB. */
+    /** Sets the maximum rate of the daily journal scrub, in bytes per second; 0 disables it. The default is 4 MiB. */
     public BrokerBuilder scrubRate(long bytesPerSecond) {
         if (bytesPerSecond < 0) {
             throw new IllegalArgumentException("scrub rate is negative: bytesPerSecond=" + bytesPerSecond);
@@ -282,22 +288,22 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Changes settings of the journal: lengths of segments and buffers, spare segments.
+     * Adjusts the journal's settings, such as segment size, buffer sizes and spare segments.
      *
-     * <p>A value out of its range is refused by {@link #start()}.
+     * <p>{@link #start()} rejects values that are out of range.
      */
     public BrokerBuilder journal(UnaryOperator<JournalConfig.Builder> settings) {
         journalSettings = settings;
         return this;
     }
 
-    /** Serves only while this node leads its cluster: the start waits for that. */
+    /** Makes the broker serve only while this node is the cluster's leader. Starting blocks until then. */
     BrokerBuilder replica(Replica node) {
         replica = node;
         return this;
     }
 
-    /** Null for a broker that is alone. */
+    /** Returns null for a single broker. */
     Replica replica() {
         return replica;
     }

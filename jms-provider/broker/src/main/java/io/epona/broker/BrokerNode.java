@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of several brokers that are one: they agree on all that they store, one of them serves, and another takes over when that
- * one is gone. Clients name all of them in their URI.
+ * One node of a replicated cluster. The nodes replicate the journal, the leader serves clients, and a follower takes
+ * over when the leader fails. Clients list all nodes in their URI.
  *
  * <p>Thread-safe.
  */
@@ -38,11 +38,11 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node, which follows until it is elected.
+     * Starts a node, which is a follower until it is elected.
      *
-     * @param settings the same on all nodes, but for directory and address
-     * @param agreement with the other nodes; closed with this one
-     * @param onServing is given the broker each time this node begins to serve
+     * @param settings the same on all nodes, except for directory and address
+     * @param agreement the consensus module; closed together with this node
+     * @param onServing receives the broker each time this node starts serving as leader
      */
     public static BrokerNode start(BrokerBuilder settings, Agreement agreement, Consumer<EponaBroker> onServing) {
         BrokerNode node = new BrokerNode(settings, new Replica(agreement, settings.scrubRate()), onServing);
@@ -65,7 +65,7 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** Loads what a broker needs, or applications would wait for that when this node takes over. */
+    /** Warms up the broker's classes, so that applications do not wait for class loading during a failover. */
     private static void rehearse() {
         try {
             EponaBroker.builder().inMemory().port(0).start().close();
@@ -74,7 +74,7 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** Follows, then serves until another node does; false if that was all. */
+    /** Runs as follower, then as leader until leadership is lost. Returns false if the node is to stop. */
     private boolean serve() throws BrokerStartException, InterruptedException {
         int lossCount = replica.lossCount();
         EponaBroker broker;
@@ -82,7 +82,7 @@ public final class BrokerNode implements AutoCloseable {
             broker = settings.start();
         } catch (BrokerStartException | RuntimeException e) {
             if (replica.resyncAfter(e) || replica.lossCount() > lossCount) {
-                // Its files are damaged, or it was deposed before it could serve anybody.
+                // The node's files are damaged, or it lost leadership before it could serve.
                 return true;
             }
             throw e;
@@ -111,17 +111,17 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** The broker while this node serves. */
+    /** Returns the broker while this node is the serving leader. */
     public synchronized Optional<EponaBroker> serving() {
         return Optional.ofNullable(serving).filter(broker -> broker.failure().isEmpty());
     }
 
-    /** The cluster as this node sees it; empty if its {@link Agreement} gives no view. Never blocks. */
+    /** Returns the cluster as this node sees it; empty if its {@link Agreement} provides no view. Never blocks. */
     public Optional<ClusterView> view() {
         return replica.agreement().view();
     }
 
-    /** The users and permissions in force, also on a follower; empty if their files have never been valid. */
+    /** Returns the current users and permissions, also on a follower; empty if their files have never been valid. */
     public Optional<Users> users() {
         return serving()
                 .filter(broker -> !broker.isClosed())
@@ -129,22 +129,24 @@ public final class BrokerNode implements AutoCloseable {
                 .or(users::current);
     }
 
-    /** The last batch of records that the nodes have agreed on and this one has: the same on all of them when nothing happens. */
+    /**
+     * Returns the last committed batch of records that this node has. It is the same on all nodes of an idle cluster.
+     */
     public Place place() {
         return replica.place();
     }
 
-    /** Waits until the node was closed or has failed. */
+    /** Blocks until the node is closed or has failed. */
     public void awaitEnd() throws InterruptedException {
         end.await();
     }
 
-    /** What ended the node if it failed. */
+    /** Returns the cause if the node has failed. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** Stops in good order: a node that serves finishes what it has begun, and the others elect the next. */
+    /** Shuts down gracefully: a leader finishes the work in progress, and the other nodes elect a new one. */
     @Override
     public void close() {
         EponaBroker served;

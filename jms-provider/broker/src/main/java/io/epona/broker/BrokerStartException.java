@@ -1,22 +1,22 @@
 package io.epona.broker;
 
-/** A broker could not start; the message says what is wrong and names the values. */
+/** Thrown when a broker cannot start. The message states the problem and the values involved. */
 public final class BrokerStartException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final Reason reason;
 
-    /** What kind of thing is wrong. */
+    /** The category of the failure. */
     public enum Reason {
-        /** Another process, or another broker in this one, has the data directory. */
+        /** Another process, or another broker in this JVM, has locked the data directory. */
         DIRECTORY_IN_USE,
         /** The data directory cannot be created, read or written. */
         DIRECTORY_NOT_USABLE,
-        /** The address cannot be listened on. */
+        /** The broker cannot listen on the address. */
         ADDRESS_NOT_AVAILABLE,
-        /** The journal is damaged before its end, or says what this version does not understand. */
+        /** The journal is damaged before its tail, or contains records that this version cannot interpret. */
         JOURNAL_DAMAGED,
-        /** A setting has a value that is not allowed. */
+        /** A setting has an invalid value. */
         INVALID_SETTING
     }
 
@@ -30,7 +30,7 @@ public final class BrokerStartException extends Exception {
         this.reason = reason;
     }
 
-    /** What kind of thing is wrong. */
+    /** Returns the category of the failure. */
     public Reason reason() {
         return reason;
     }

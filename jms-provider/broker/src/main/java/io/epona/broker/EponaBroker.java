@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker in this JVM. Several can run in one, each with a directory and an address of its own.
+ * An embedded broker. Several can run in one JVM, each with its own data directory and address.
  *
  * <pre>{@code
  * try (EponaBroker broker = EponaBroker.builder().dataDirectory(directory).port(0).start()) {
@@ -59,11 +59,11 @@ public final class EponaBroker implements AutoCloseable {
     private final BrokerTransport transport;
 
     private volatile Journal journal;
-    /** Null without users. */
+    /** Null if there is no users file. */
     private volatile AccessReload access;
 
     private int port;
-    /** The same if TLS has no port of its own; 0 without TLS. */
+    /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
     private int tlsPort;
 
     private EponaBroker(BrokerBuilder settings) {
@@ -72,7 +72,10 @@ public final class EponaBroker implements AutoCloseable {
         this.transport = new BrokerTransport(budgets, settings.tls().isPresent(), this::onFailed);
     }
 
-    /** A builder with default settings: TCP on 127.0.0.1:7667; a directory, or none, must be chosen. */
+    /**
+     * Returns a builder with the default settings: TCP on 127.0.0.1:7667. Choose either a data directory or in-memory
+     * mode.
+     */
     public static BrokerBuilder builder() {
         return new BrokerBuilder();
     }
@@ -173,7 +176,7 @@ public final class EponaBroker implements AutoCloseable {
         }
     }
 
-    /** Whether everybody may do everything, others than this machine can reach the broker, and nobody has said so. */
+    /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */
     static boolean isOpenUnsaid(BrokerBuilder settings) {
         InetSocketAddress address = new InetSocketAddress(settings.host(), 0);
         boolean wantsCertificates = settings.tlsPort().isEmpty()
@@ -223,7 +226,8 @@ public final class EponaBroker implements AutoCloseable {
         if (settings.replica() != null) {
             journal = settings.replica().open(settings.journalConfig(), onRecovered, transport);
             if (isClosed.get()) {
-                // 1. The node was deposed once it was elected. 2. Whoever stopped the broker found no journal to close.
+                // 1. The node lost leadership right after its election. 2. The thread that stopped the broker found no
+                // journal to close.
                 closeJournal();
             }
         } else if (settings.isDurable()) {
@@ -264,12 +268,14 @@ public final class EponaBroker implements AutoCloseable {
         }
     }
 
-    /** Where clients of other processes connect; where clients of this JVM do if TCP is off. */
+    /** Returns the URI for clients in other processes, or the in-JVM URI if TCP is disabled. */
     public String uri() {
         return settings.usesTcp() ? uri(port) : vmUri();
     }
 
-    /** Where clients connect with TLS, empty if it is off; the same as {@link #uri()} if the broker speaks nothing else. */
+    /**
+     * Returns the URI for TLS clients; empty if TLS is disabled. Equals {@link #uri()} if the broker accepts only TLS.
+     */
     public Optional<String> tlsUri() {
         return tlsPort == 0 ? Optional.empty() : Optional.of(uri(tlsPort));
     }
@@ -280,9 +286,9 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     /**
-     * Where clients of this JVM connect.
+     * Returns the URI for clients in this JVM.
      *
-     * @throws IllegalStateException if the broker was given no name for that
+     * @throws IllegalStateException if the broker has no {@code vmName}
      */
     public String vmUri() {
         if (settings.vmName() == null) {
@@ -292,18 +298,20 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     /**
-     * Whom it serves, and what they may do: see {@link Users#decide}. Ask anew each time, since both may change.
+     * Returns the current users and permissions, see {@link Users#decide}. Do not cache the result: a reload replaces
+     * it.
      */
     public Users users() {
         return access == null ? Users.none() : access.users();
     }
 
     /**
-     * Reads users and rights again, as the broker does by itself a moment after their files have changed. Blocks until they
-     * are in force: who lost a right is refused from then on, who lost the account is disconnected.
+     * Reloads users and permissions, as the broker does automatically shortly after their files change. Blocks until
+     * they are applied: revoked permissions are denied from then on, and removed users are disconnected.
      *
-     * @throws IllegalArgumentException if a file has a mistake, naming file and line; then everything stays as it was
-     * @throws IllegalStateException if the broker has no users
+     * @throws IllegalArgumentException if a file is invalid; the message names the file and line, and nothing is
+     *     changed
+     * @throws IllegalStateException if the broker has no users file
      */
     public void reload() {
         if (access == null) {
@@ -315,37 +323,37 @@ public final class EponaBroker implements AutoCloseable {
         }
     }
 
-    /** The TCP port it listens on, 0 if none. */
+    /** Returns the TCP port; 0 if TCP is disabled. */
     public int port() {
         return port;
     }
 
-    /** The data directory, empty for a broker in memory. */
+    /** Returns the data directory; empty for an in-memory broker. */
     public Optional<Path> dataDirectory() {
         return Optional.ofNullable(settings.directory());
     }
 
-    /** Whether it was closed, or has failed and closes itself. */
+    /** Whether the broker was closed, or has failed and is closing itself. */
     public boolean isClosed() {
         return isClosed.get();
     }
 
-    /** Whether it serves; blocks until it has shown that, for so long at most. */
+    /** Whether the broker is running and its event loop responds. Blocks for at most the timeout. */
     public boolean responds(long timeoutMs) {
         return !isClosed.get() && failure.get() == null && transport.responds(timeoutMs);
     }
 
-    /** Waits until the broker was closed or has failed. */
+    /** Blocks until the broker is closed or has failed. */
     public void awaitEnd() throws InterruptedException {
         end.await();
     }
 
-    /** What ended the broker if it failed. */
+    /** Returns the cause if the broker has failed. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure.get());
     }
 
-    /** Nothing can be confirmed any more: better no broker than one that pretends. */
+    /** Stops the broker, because it can no longer confirm anything safely. */
     private void onFailed(Throwable cause) {
         if (!failure.compareAndSet(null, cause)) {
             return;
@@ -363,7 +371,7 @@ public final class EponaBroker implements AutoCloseable {
         new Thread(() -> stop(code, reason), "epona-broker-stop").start();
     }
 
-    /** Ends all connections, makes everything durable and releases the directory. More than once does nothing more. */
+    /** Closes all connections, makes all data durable and releases the data directory. Idempotent. */
     @Override
     public void close() {
         boolean isBare = ThreadTraces.areNone();

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users and permissions of a node while it has no broker. Follows the files by the rules of {@link AccessReload}: a change
- * applies once the files have settled, and an invalid file changes nothing. Thread-safe.
+ * The users and permissions of a node while it is not the leader. Polls the files like {@link AccessReload}: a change
+ * applies once the files are stable, and an invalid file changes nothing. Thread-safe.
  */
 final class NodeUsers implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeUsers.class);

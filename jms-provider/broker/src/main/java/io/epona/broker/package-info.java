@@ -1,2 +1,2 @@
-/** The broker as a library. Entry type: {@link io.epona.broker.EponaBroker}. */
+/** The embeddable broker. Entry type: {@link io.epona.broker.EponaBroker}. */
 package io.epona.broker;

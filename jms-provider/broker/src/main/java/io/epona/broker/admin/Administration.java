@@ -41,7 +41,7 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** Decodes what administrators ask for, and has it done if they may: each request is checked by itself. Event loop only. */
+/** Decodes, authorizes and executes administrative requests. Each request is authorized separately. Event loop only. */
 public final class Administration implements RequestHandler {
     private final BrokerState state;
     private final Access access;
@@ -105,7 +105,7 @@ public final class Administration implements RequestHandler {
         return true;
     }
 
-    /** Something that may be refused. */
+    /** An action that may be rejected. */
     private interface Work {
         void run() throws RefusedException;
     }
@@ -233,7 +233,10 @@ public final class Administration implements RequestHandler {
         });
     }
 
-    /** Naming a dead-letter or expiry queue has messages moved there, so it takes the same right as a move. */
+    /**
+     * Setting a dead-letter or expiry queue causes messages to be moved there, so it requires the same permission as a
+     * move.
+     */
     private static void requireTargets(Connection connection, String name, Map<String, String> changes)
             throws RefusedException {
         for (String key : List.of("deadLetterQueue", "expiryQueue")) {
@@ -258,7 +261,7 @@ public final class Administration implements RequestHandler {
         }
     }
 
-    /** For the audit log. */
+    /** Returns the audit event name. */
     private static String verb(Map<String, String> changes) {
         if (!changes.containsKey("paused")) {
             return "changed";

@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes what the broker answers to administrators. */
+/** Encodes the responses to administrative requests. */
 final class AdministrationFrames {
     private static final int HEADER = Protocol.HEADER_LENGTH;
     private static final int EMPTY_ROW_LENGTH = DestinationsListedEncoder.RowsEncoder.sbeBlockLength()
             + DestinationsListedEncoder.RowsEncoder.nameHeaderLength()
             + DestinationsListedEncoder.RowsEncoder.clientIdHeaderLength();
 
-    /** The row that reaches it is the last of its page. */
+    /** The row that reaches this size is the last of its page. */
     private static final int PAGE_LENGTH = 1024 * 1024;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
-    /** @param rows one more than the limit if there are more */
+    /** @param rows contains one more than the limit if there is a next page */
     void listed(Peer peer, long request, List<DestinationListing.Row> rows, int limit) {
         int count = fitting(rows, Math.min(rows.size(), Math.min(DestinationListing.MAX_ROWS, Math.max(1, limit))));
         MutableDirectBuffer buffer = peer.begin(HEADER

@@ -30,11 +30,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Finds messages at which subscriptions can begin, and has subscriptions begin elsewhere. Event loop only. */
+/**
+ * Locates messages that serve as start positions, and seeks durable subscriptions to a new position. Event loop only.
+ */
 public final class Beginnings implements RequestHandler {
-    /** How much of the log a task reads. */
+    /** The bytes of log that one task reads. */
     private static final int TASK_LENGTH = 512 * 1024;
-    /** How many tasks a request takes: the next one may have to read a segment again to come to its place. */
+    /** The maximum number of tasks per request. The next request may have to reread a segment to find its position. */
     private static final int TASKS = 512;
 
     private final BrokerState state;
@@ -87,12 +89,15 @@ public final class Beginnings implements RequestHandler {
                 throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
             }
             byte[] name = destination.getBytes(StandardCharsets.UTF_8);
-            // What was sent before the question counts.
+            // The search includes everything sent before the request.
             answers.whenDurable(new Search(connection, request, kind, name, id, Math.max(1, after))::run);
         });
     }
 
-    /** Of no kind is a message that may be anywhere: who knows its id has sent or received it, and learns nothing else. */
+    /**
+     * A search without a destination kind needs no permission: a client that knows the message id has sent or received
+     * the message, and learns nothing more.
+     */
     private static void requireRight(Connection connection, DestinationKind kind, String destination)
             throws RefusedException {
         if (kind != DestinationKind.NONE && destination.isEmpty()) {
@@ -109,7 +114,7 @@ public final class Beginnings implements RequestHandler {
         answers.refuse(connection, request, ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
     }
 
-    /** Looks for one message, in tasks of the loop. */
+    /** Searches for one message in a series of event loop tasks. */
     private final class Search {
         private final Connection connection;
         private final int generation;
@@ -136,7 +141,7 @@ public final class Beginnings implements RequestHandler {
 
         void run() {
             if (connection.generation() != generation || connection.peer() == null) {
-                // On another socket the client asks again.
+                // After a resume the client resends the request.
                 return;
             }
             answers.readOnly(connection, request, this::step);
@@ -203,7 +208,7 @@ public final class Beginnings implements RequestHandler {
             } else {
                 int generation = connection.generation();
                 latecomers.seek(subscription, after, from != Beginning.OLDEST, gap -> {
-                    // On another socket the client asks again.
+                    // After a resume the client resends the request.
                     if (connection.generation() == generation) {
                         answerSeek(connection, request, gap);
                     }
@@ -226,7 +231,10 @@ public final class Beginnings implements RequestHandler {
         }
     }
 
-    /** The subscription of that client or, if none is named, the one without a client id, or else the only one of the name. */
+    /**
+     * Returns the given client's subscription. Without a client id, returns the subscription that has none, or else the
+     * only one of that name.
+     */
     private DurableSubscription require(String clientId, String name) throws RefusedException {
         Destinations destinations = state.destinations();
         DurableSubscription exact = destinations.subscription(new SubscriptionKey(clientId, name));

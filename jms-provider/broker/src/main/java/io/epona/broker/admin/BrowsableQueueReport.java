@@ -9,7 +9,7 @@ import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 
-/** Tells a user who may browse a queue whether it exists. Opening a browser would create it. */
+/** Reports whether a queue exists, to a user who may browse it. Opening a browser would create the queue. */
 final class BrowsableQueueReport implements Report {
     private final Destinations destinations;
 

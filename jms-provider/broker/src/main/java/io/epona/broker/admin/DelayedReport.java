@@ -16,11 +16,11 @@ import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 
-/** Tells of the messages of one queue that wait for their time, in the order in which they would be delivered without that. */
+/** Reports the delayed messages of one queue, in the order in which they would be delivered without their delay. */
 final class DelayedReport implements Report {
     private static final List<String> COLUMNS =
             List.of("messageId", "dueMs", "timestampMs", "deliveries", "priority", "bytes", "type", "correlationId");
-    /** In front of the number of a message in a place: how many priorities are done with. */
+    /** A cursor is the count of finished priorities followed by a message number of this many bits. */
     private static final int NUMBER_BITS = 56;
 
     private final Destinations destinations;

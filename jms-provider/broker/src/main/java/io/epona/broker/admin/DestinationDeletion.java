@@ -11,8 +11,8 @@ import io.epona.protocol.ErrorCode;
 import java.util.List;
 
 /**
- * Deletes queues and topics. What is in use is deleted by force alone: its messages are dropped, in flight or not, and
- * clients that consume from it connect again. Event loop only.
+ * Deletes queues and topics. Deleting a destination in use requires force: its messages are dropped, even those in
+ * flight, and its consumers' clients reconnect. Event loop only.
  */
 final class DestinationDeletion {
     private final BrokerState state;
@@ -40,7 +40,7 @@ final class DestinationDeletion {
         return count;
     }
 
-    /** After a restart clients may still hold messages that they have not said so. */
+    /** After a restart, clients that have not resumed yet may still hold messages. */
     private static boolean isUnused(MessageQueue queue) {
         return queue.isIdle()
                 && queue.messageCount() == 0
@@ -70,7 +70,7 @@ final class DestinationDeletion {
             count += empty(subscription.queue());
             state.destinations().deleteSubscription(subscription);
         }
-        // The others end with their consumers.
+        // Non-durable subscriptions end with their consumers.
         for (MessageQueue queue : state.destinations().ownSubscriptions(topic)) {
             count += queue.messageCount();
             connections.dropConsumers(queue);

@@ -15,11 +15,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Lists what exists, page by page, in the order of kind and name. Nothing is kept from one page to the next; what comes or
- * goes in between is on a page or not. Event loop only.
+ * Lists destinations and subscriptions in pages, ordered by kind and name. No state is kept between pages, so a
+ * destination created or deleted meanwhile may or may not appear. Event loop only.
  */
 final class DestinationListing {
-    /** The most rows of one page. */
+    /** The maximum number of rows per page. */
     static final int MAX_ROWS = 1_000;
 
     private static final Comparator<Row> ORDER =
@@ -32,15 +32,15 @@ final class DestinationListing {
     }
 
     /**
-     * Which destinations to list.
+     * Selects the destinations to list.
      *
-     * @param kind of these alone; NONE for all
-     * @param afterKind of the last one of the page before, NONE for the first page
-     * @param pattern of names; empty for all
+     * @param kind the kind to list; NONE for all
+     * @param afterKind the kind of the previous page's last row; NONE for the first page
+     * @param pattern a name pattern; empty for all
      */
     record Query(DestinationKind kind, DestinationKind afterKind, int limit, String afterName, String pattern) {}
 
-    /** One line. Counts of a topic are the sums of its subscriptions'. */
+    /** One row. A topic's counts are the sums over its subscriptions. */
     record Row(
             DestinationKind kind,
             String name,
@@ -49,7 +49,7 @@ final class DestinationListing {
             int subscriptions,
             DestinationProperties properties) {}
 
-    /** What there is. */
+    /** The message and consumer counts of a row. */
     record Counts(long messages, long inFlight, long delayed, long bytes, long consumers) {
         static Counts of(MessageQueue queue) {
             return new Counts(
@@ -71,9 +71,9 @@ final class DestinationListing {
     }
 
     /**
-     * One row more than the limit if there are more.
+     * Returns a page, with one more row than the limit if there is a next page.
      *
-     * @param isShown of what has a kind and a name; it is asked about those alone that may be on the page
+     * @param isShown filters by kind and name; evaluated only for candidates for this page
      */
     List<Row> destinations(Query query, Predicate<Row> isShown) {
         Row after = row(query.afterKind(), query.afterName(), "");
@@ -104,7 +104,7 @@ final class DestinationListing {
         return new Row(row.kind(), row.name(), "", sum, subscriptions.size(), properties);
     }
 
-    /** The durable subscriptions of a topic, behind one; one row more than the limit if there are more. */
+    /** Returns a page of a topic's durable subscriptions, with one more row than the limit if there is a next page. */
     List<Row> subscriptions(Topic topic, int limit, SubscriptionKey after) {
         Row afterRow = row(DestinationKind.NONE, after.name(), after.clientId());
         Stream<Row> wanted = destinations.subscriptions().stream()
@@ -120,7 +120,7 @@ final class DestinationListing {
         return first(wanted, limit, row -> true);
     }
 
-    /** Without sorting them all, of which there may be very many. */
+    /** Selects the first rows without sorting all of them, since there may be very many. */
     private static List<Row> first(Stream<Row> rows, int limit, Predicate<Row> isShown) {
         int count = Math.min(MAX_ROWS, Math.max(1, limit)) + 1;
         PriorityQueue<Row> best = new PriorityQueue<>(ORDER.reversed());

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Tells of queues and topics, in the order in which they were created. What is said of a topic is of its subscriptions
- * together, but for those to patterns: they belong to the pattern.
+ * Reports queues and topics in creation order. A topic's figures are the sums over its subscriptions, except for
+ * wildcard subscriptions, which count toward their pattern.
  */
 final class DestinationReport implements Report {
     private static final List<String> COLUMNS = List.of(
@@ -46,7 +46,7 @@ final class DestinationReport implements Report {
             "atLimit",
             "limited");
 
-    /** Numbers that one sheet looks at: those of destinations that are gone are passed over. */
+    /** The maximum destination numbers examined for one page, including those of deleted destinations. */
     private static final int LOOK_LIMIT = 2_000;
 
     private final Destinations destinations;
@@ -186,7 +186,7 @@ final class DestinationReport implements Report {
                 limited);
     }
 
-    /** Numbers of messages keep up with the time of day in microseconds. */
+    /** Message numbers track the wall clock in microseconds. */
     private long ageMs(QueueFigures figures) {
         long number = figures.oldestNumber();
         return number == 0 ? 0 : Math.max(0, clock.time() - TimeUnit.MICROSECONDS.toMillis(number));

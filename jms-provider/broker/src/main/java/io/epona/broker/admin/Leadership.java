@@ -11,7 +11,7 @@ public final class Leadership {
     /** Null for a single broker. */
     private Agreement agreement;
 
-    /** Makes the broker a cluster's leader. Called before it serves. */
+    /** Makes the broker a cluster's leader. Called before it starts serving. */
     public void attach(Agreement consensus) {
         agreement = consensus;
     }

@@ -33,21 +33,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Removes messages of a queue, or moves them to another. One request does a limited number, in a task of the loop of its own,
- * and says how far it came; the client asks again from there. So a long queue keeps nobody waiting, and nothing is kept
- * between two requests. Messages in flight, those that branches have locked included, are left alone and counted. Those that
- * have expired are left to {@link Expiry}, which may owe them to a dead-letter queue. Event loop only.
+ * Purges, moves or reschedules the messages of a queue. Event loop only.
+ *
+ * <p>Each request processes a bounded number of messages in its own event loop task and returns a cursor, from which
+ * the client continues. A long queue therefore blocks no other client, and no state is kept between requests.
+ *
+ * <p>In-flight messages, including those locked by XA branches, are skipped and counted. Expired messages are left to
+ * {@link Expiry}, which may have to dead-letter them.
  */
 final class MessageSweeps {
-    /** How many requests may wait, of all clients. */
+    /** The maximum number of pending requests, across all clients. */
     private static final int PENDING_LIMIT = 1_000;
 
-    /** Messages that one request does at most, and bytes that it moves. */
+    /** The maximum number of messages processed, and of bytes moved, by one request. */
     private static final int MAX_MESSAGES = 1_000;
 
     private static final long MAX_MOVED_BYTES = 1024 * 1024;
 
-    /** How long to wait before looking again whether former consumers have come back. */
+    /** The polling interval while a queue awaits its consumers from before a restart. */
     private static final long HOLDER_CHECK_MS = 20;
 
     private final BrokerState state;
@@ -82,15 +85,15 @@ final class MessageSweeps {
         this.frames = frames;
     }
 
-    /** Where a walk goes on; see {@link QueueWalk}. The last message is 0 for all that there are now. */
+    /** A cursor, see {@link QueueWalk}. A last message of 0 stands for all messages now in the queue. */
     record Place(long lastMessage, int priority, long afterMessage) {}
 
     /**
-     * What is asked.
+     * A request to purge, move or reschedule.
      *
-     * @param target the queue to move to; null to remove
-     * @param isForced whether also before former consumers have said what they still have
-     * @param dueMs until when those are to wait that wait now: 0 for no longer; negative to remove them
+     * @param target the queue to move to; null if the messages are not moved
+     * @param isForced whether to proceed before the consumers from before a restart have resumed
+     * @param dueMs the new delivery time of delayed messages; 0 for now, negative to remove them
      */
     record Sweep(
             long request,
@@ -101,7 +104,7 @@ final class MessageSweeps {
             String target,
             boolean isForced,
             long dueMs) {
-        /** It is not about messages that wait for their time. */
+        /** Marks a request that is not about delayed messages. */
         static final long NO_TIME = Long.MAX_VALUE;
 
         boolean isOfDelayed() {
@@ -109,7 +112,7 @@ final class MessageSweeps {
         }
     }
 
-    /** @param passedOver messages that were meant but are in flight */
+    /** @param passedOver the number of matching messages skipped because they are in flight */
     record Outcome(long handled, long passedOver) {}
 
     MessageQueue requireQueue(String name) throws RefusedException {
@@ -120,7 +123,7 @@ final class MessageSweeps {
         return queue;
     }
 
-    /** Does some messages once all that is in the queue now is durable, for what is moved has to be read. */
+    /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
     void sweep(Connection connection, Sweep sweep) throws RefusedException {
         Selector selector = answers.containment().get(connection, () -> Selectors.parse(sweep.selector()));
         MessageQueue queue = requireQueue(sweep.queue());
@@ -139,7 +142,7 @@ final class MessageSweeps {
         int generation = connection.generation();
         answers.whenDurable(() -> {
             enqueue(queue, sweep.isForced(), () -> {
-                // One that has resumed meanwhile has asked again.
+                // A client that has resumed meanwhile has resent the request.
                 if (connection.generation() == generation && connection.peer() != null) {
                     step(connection, sweep, queue, walk, selector, last);
                 }
@@ -147,7 +150,7 @@ final class MessageSweeps {
         });
     }
 
-    /** After a restart a message may be with a client that has not said so yet: moved, it would be there twice. */
+    /** After a restart, a client that has not resumed yet may hold a message, and moving it would duplicate it. */
     private void enqueue(MessageQueue queue, boolean isForced, Runnable work) {
         if (!isForced && !queue.awaitedHolders().isEmpty() && !queue.isDiscarded()) {
             waitingCount++;
@@ -223,14 +226,14 @@ final class MessageSweeps {
         }
     }
 
-    /** It may have been deleted while the request waited, and its messages with it. */
+    /** The queue may have been deleted while the request waited. */
     private static void requireStillThere(MessageQueue queue) throws RefusedException {
         if (queue.isDiscarded()) {
             throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + queue.name());
         }
     }
 
-    /** The queue must not change during a walk, so what is to be done is noted first. */
+    /** Collects the messages first, because the queue must not change during iteration. */
     private void find(QueueWalk walk, Selector selector, int limit, boolean isMove, boolean isOfDelayed) {
         foundChunks.clear();
         foundIndexes.clear();
@@ -266,7 +269,7 @@ final class MessageSweeps {
         return !isInFlight;
     }
 
-    /** In one group with the record that reschedules or removes the messages. */
+    /** Writes to the same group of records as the reschedule or removal. */
     private void amendHistory(MessageQueue queue, long dueMs) {
         LongArrayList numbers = new LongArrayList();
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -281,7 +284,7 @@ final class MessageSweeps {
         return queue.isDurable() && chunk.position(index) >= 0 && !EntryTraits.isSpilled(chunk.traits(index));
     }
 
-    /** The journal hears of it as of messages that came back and wait for their next delivery. */
+    /** The journal records this like requeued messages that await redelivery. */
     private void reschedule(MessageQueue queue, long dueMs) {
         returned.clear();
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -309,7 +312,9 @@ final class MessageSweeps {
         }
     }
 
-    /** Each message is in one queue or the other after a crash: that it came and that it went is one group of records. */
+    /**
+     * The add and the removal form one group of records, so after a crash each message is in exactly one of the queues.
+     */
     private void move(MessageQueue queue, String targetName) throws RefusedException {
         long length = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -326,7 +331,7 @@ final class MessageSweeps {
             boolean wasInJournal = chunk.position(index) >= 0;
             StoredMessage original = deliveries.reader().intact(chunk, index);
             if (original == null) {
-                // It was damaged since it was found, and is left to the quarantine.
+                // The message was damaged after it was collected, and is left to the quarantine.
                 continue;
             }
             StoredMessage moved = rewriter.toQueue(original, targetName, chunk.dueMs(index));

@@ -36,8 +36,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Follows one message through the log, with the copies that were made of it: they have its id. In between it tells what the broker
- * remembers of deliveries. Event loop only.
+ * Traces one message through the log, including its copies, which share its id. Interleaves the delivery events that
+ * the broker keeps in memory. Event loop only.
  */
 final class MessageTrace {
     private final Destinations destinations;
@@ -53,20 +53,20 @@ final class MessageTrace {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final PropertyReader cause = new PropertyReader("JMS_Epona_DeadLetterCause");
     private final PropertyReader replayed = new PropertyReader("JMS_Epona_Replayed");
-    /** The broker's numbers of the message and its copies. */
+    /** The message numbers of the message and its copies. */
     private final LongHashSet numbers = new LongHashSet();
-    /** Its places in large transactions that are not committed yet, by their numbers. */
+    /** The message's index in each uncommitted large transaction, by transaction number. */
     private final Map<Long, Long> places = new HashMap<>();
-    /** What is remembered of deliveries and comes later than what was told. */
+    /** The in-memory delivery events that have not been reported yet. */
     private final ArrayDeque<Memory> memories = new ArrayDeque<>();
-    /** What was remembered last of the message in a queue. */
+    /** The latest in-memory event for each queue. */
     private final Map<QueueName, Memory> lastMemories = new HashMap<>();
 
     private final Queue<Row> rows = new ArrayDeque<>();
     private boolean isReplayed;
     private Sought sought;
     private LogWalk walk;
-    /** Where a large transaction has sent the message. */
+    /** The destination to which a large transaction sent the message. */
     private Scope sentTo;
 
     /** @param scope whose permissions apply; null if the row names no destination */
@@ -91,7 +91,7 @@ final class MessageTrace {
         return !walk.isAtEnd() && walk.position() < log.journal().oldestPosition();
     }
 
-    /** Reads so much of the log, and adds what it says of the message. */
+    /** Reads up to this many bytes of log, and adds the message's events to the page. */
     void read(int length, Sheet sheet) {
         budget.refill(length);
         while (!sheet.isFull() && !isAtEnd()) {
@@ -115,7 +115,7 @@ final class MessageTrace {
         }
     }
 
-    /** Follows the message under a number; false if that is known. */
+    /** Starts tracing a message number; returns false if it is already traced. */
     private boolean follow(long number) {
         boolean isNew = numbers.add(number);
         if (isNew) {
@@ -130,7 +130,7 @@ final class MessageTrace {
         return isNew;
     }
 
-    /** Tells what was remembered before the log was so long. */
+    /** Emits the in-memory events that occurred up to the given log position. */
     private void remember(long position) {
         while (!memories.isEmpty() && memories.peek().position() <= position) {
             Memory memory = memories.remove();
@@ -216,7 +216,11 @@ final class MessageTrace {
         }
     }
 
-    /** Why the message has left a queue; null for one that is gone. */
+    /**
+     * Returns why the message left the queue.
+     *
+     * @param queue null if it was deleted
+     */
     private String reason(MessageQueue queue) {
         Memory memory = queue == null ? null : lastMemories.get(queue.fullName());
         if (memory != null) {

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells of messages in the log, whether anybody still has them or not. What it is about says which: a destination or {@code *},
- * from when to when in milliseconds, and a selector, with spaces between them. Reads a piece of the log for each sheet.
+ * Reports the messages in the log, consumed or not. The argument has four space-separated parts: a destination or
+ * {@code *}, start and end time in milliseconds, and a selector. Each page reads a bounded part of the log.
  */
 final class PastReport implements Report {
     private static final List<String> COLUMNS = List.of(
@@ -46,7 +46,7 @@ final class PastReport implements Report {
         this.isDurable = isDurable;
     }
 
-    /** @param destination null for all */
+    /** @param destination null for all destinations */
     private record Search(Scope destination, long last, Selector selector, PastMessages past) {}
 
     @Override
@@ -124,7 +124,10 @@ final class PastReport implements Report {
         }
     }
 
-    /** Where the message is now, in the queue or subscription that is farthest behind; null if it comes again. */
+    /**
+     * Returns the message's state in the queue or subscription that lags most; null if the scan will meet the message
+     * again.
+     */
     private String state(PastMessages past, MessageRecord message) {
         String[] state = {"gone"};
         boolean[] comesAgain = {false};

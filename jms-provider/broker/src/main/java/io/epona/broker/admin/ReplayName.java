@@ -6,34 +6,37 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * The name by which an unfinished replay is found again. The journal knows it as a producer whose sequence is the replay's number,
- * so it outlives the broker and is forgotten with the replay. An empty name stands for none. Event loop only.
+ * The name under which an unfinished replay can be resumed. It is journaled as a producer whose sequence is the replay
+ * number, so it survives a restart and expires with the replay. An empty name means none. Event loop only.
  */
 final class ReplayName {
-    /** The producers of replays, schedules and subscriptions lie near 0 and the lowest number; those of names far from both. */
+    /**
+     * The producer ids of replays, schedules and subscriptions lie near 0 and {@code Long.MIN_VALUE}; those of names
+     * lie far from both.
+     */
     private static final long RANGE = 1L << 62;
 
     private final BrokerState state;
     private final boolean isEmpty;
     private final long producer;
 
-    /** @param wanted whose target exists */
+    /** @param wanted a request whose target queue exists */
     ReplayName(BrokerState state, Wanted wanted, String name) {
         this.state = state;
         isEmpty = name.isEmpty();
-        // A target that was deleted and made again has another number, and nothing of what came before.
+        // A target that was deleted and recreated has a new number, and none of the messages replayed earlier.
         int target = state.destinations().findQueue(wanted.target()).number();
         String whole = String.join("\0", name, wanted.source().toString(), wanted.selector(), Integer.toString(target));
         producer = RANGE
                 | UUID.nameUUIDFromBytes(whole.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits() & RANGE - 1;
     }
 
-    /** The replay that it stands for, 0 for none. */
+    /** Returns the number of the named replay; 0 if there is none. */
     long replay() {
         return isEmpty ? 0 : state.producers().lastSequence(producer);
     }
 
-    /** Has it stand for a replay, whose number is higher than that of any before. */
+    /** Assigns the name to a replay, whose number must exceed that of all earlier ones. */
     void give(long replay, long nowMs) {
         if (!isEmpty) {
             state.effects().producerAdvanced(producer, replay);
@@ -42,12 +45,12 @@ final class ReplayName {
         }
     }
 
-    /** Begins the time anew after which it is forgotten. */
+    /** Restarts the name's retention period. */
     void keep(long nowMs) {
         state.producers().abandon(producer, nowMs);
     }
 
-    /** @param replay that it must stand for, 0 for any */
+    /** @param replay the replay that the name must refer to; 0 for any */
     void forget(long replay) {
         if ((replay == 0 || replay == replay()) && state.producers().forget(producer)) {
             state.effects().producerForgotten(producer);

@@ -18,16 +18,16 @@ import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 
 /**
- * What one request does of a replay: reads some of the log and publishes what is wanted, in tasks of the loop so short that
- * nobody notices. It pauses while the disk is behind. Event loop only.
+ * Executes one request of a replay: reads part of the log and republishes the matching messages, in short event loop
+ * tasks. Pauses while the disk lags. Event loop only.
  */
 final class ReplayStep implements Throttle.Waiter {
-    /** How much of the log a task reads. */
+    /** The bytes of log that one task reads. */
     private static final int TASK_LENGTH = 256 * 1024;
 
     private static final long DISK_PAUSE_MS = 1;
 
-    /** How many tasks a request takes. */
+    /** The maximum number of tasks per request. */
     private static final int TASKS = 128;
 
     private final Means means;
@@ -43,9 +43,9 @@ final class ReplayStep implements Throttle.Waiter {
     private boolean isOver;
 
     /**
-     * Begins when it is scheduled.
+     * Creates a step, which starts when it is scheduled.
      *
-     * @param last the number of the last message that may come again
+     * @param last the number of the last message to replay
      */
     ReplayStep(Means means, Replays replays, Connection connection, Wanted wanted, HistoryReader past, long last) {
         this.means = means;
@@ -66,7 +66,7 @@ final class ReplayStep implements Throttle.Waiter {
         schedule();
     }
 
-    /** Somebody else goes on with the replay. */
+    /** Cancels this step because another request continues the replay. */
     void giveWay() {
         isOver = true;
         if (isAwaited()) {
@@ -87,7 +87,7 @@ final class ReplayStep implements Throttle.Waiter {
         if (isOver) {
             return;
         } else if (!isAwaited()) {
-            // A client that comes back asks again.
+            // After a resume the client resends the request.
             end();
             return;
         } else if (means.throttle().isDiskBusy()) {
@@ -147,7 +147,7 @@ final class ReplayStep implements Throttle.Waiter {
             means.state().producers().advance(wanted.replay(), past.number(), effects.lastPosition());
             count++;
         }
-        // The pin moves on also where nothing was wanted, so a replay that is resumed must not need that part again.
+        // The log pin also advances where nothing matched, so a resumed replay must not need that part again.
         replays.notePassed(wanted.replay(), past.isAtEnd() ? last : past.number());
     }
 }

@@ -32,17 +32,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Has messages of the past come again. A first request begins a replay, each further one does a piece of it.
+ * Replays messages from history into a queue. The first request starts a replay, and each further request advances it.
+ * Event loop only.
  *
- * <p>A replay has a number from the range of messages, and ends before that, so that it never meets what it has sent itself. The
- * journal knows it as a producer whose sequences are the numbers of the messages that came again. So after a lost answer, a
- * crash or a take-over it goes on behind the last one, and none comes twice. Event loop only.
+ * <p>A replay takes its number from the message numbers and stops before it, so it never reads its own output. It is
+ * journaled as a producer whose sequences are the numbers of the replayed messages. After a lost response, a crash or a
+ * failover it therefore continues after the last one, without duplicates.
  */
 public final class Replays implements RequestHandler {
-    /** How many replays may be at work at a time. */
+    /** The maximum number of concurrently running replays. */
     private static final int LIMIT = 16;
 
-    /** How many are remembered with their places in the log. Others have to look for theirs. */
+    /** The maximum number of cached log cursors. Other replays have to search for their position. */
     private static final int PLACE_LIMIT = 64;
 
     private final Means means;
@@ -68,10 +69,10 @@ public final class Replays implements RequestHandler {
         this.clock = clock;
     }
 
-    /** What a replay works with. */
+    /** The collaborators of a replay. */
     public record Means(BrokerState state, Throttle throttle, BrokerLoop loop, Answers answers) {}
 
-    /** How far a replay is, and for which selector it has looked. */
+    /** A replay's cached cursor, with the source and selector for which it is valid. */
     private record Place(Scope source, String selector, HistoryReader past) {
         boolean isFor(Wanted wanted) {
             return source.equals(wanted.source()) && selector.equals(wanted.selector());
@@ -79,11 +80,11 @@ public final class Replays implements RequestHandler {
     }
 
     /**
-     * What is asked.
+     * A replay request.
      *
-     * @param replay its number, 0 to begin one
-     * @param after the number of a message that it has passed, 0 if that is not known
-     * @param toMs before when the messages came, 0 for all until now
+     * @param replay the replay number; 0 to start a new one
+     * @param after the number of a message that the replay has passed; 0 if unknown
+     * @param toMs the end of the arrival time range; 0 for now
      */
     record Wanted(
             long request,
@@ -182,7 +183,7 @@ public final class Replays implements RequestHandler {
                     ErrorCode.ILLEGAL_STATE,
                     "replay ends before it begins: from=" + text(wanted.fromMs()) + " to=" + text(wanted.toMs()));
         }
-        // No producer has a sequence of 0.
+        // Sequence 0 stands for an unknown producer.
         long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(wanted.fromMs()));
         HistoryReader past = open(wanted, selector, after);
         Producers producers = means.state().producers();
@@ -246,14 +247,14 @@ public final class Replays implements RequestHandler {
         return clock.time();
     }
 
-    /** Records that a replay has dealt with the messages up to a number. */
+    /** Records that a replay has processed the messages up to a number. */
     void notePassed(long replay, long number) {
         if (number > means.state().producers().lastSequence(replay)) {
             note(replay, number);
         }
     }
 
-    /** The producer by whose sequence the journal knows up to which message a replay goes. */
+    /** Returns the producer id whose sequence journals the replay's last message number. */
     private static long endOf(long replay) {
         return -replay;
     }
@@ -299,7 +300,7 @@ public final class Replays implements RequestHandler {
         step.schedule();
     }
 
-    /** A step has done what it does in one go; its client waits to hear of that. */
+    /** Responds to the client when a step has finished its share. */
     void onDone(Connection connection, Wanted wanted, long count, HistoryReader past) {
         if (!past.isAtEnd()) {
             places.put(wanted.replay(), new Place(wanted.source(), wanted.selector(), past));
@@ -308,7 +309,7 @@ public final class Replays implements RequestHandler {
         answer(connection, wanted.request(), count, place, past.isAtEnd());
     }
 
-    /** A step does nothing any more. */
+    /** Unregisters a finished or failed step. */
     void onEnded(ReplayStep step, long replay) {
         steps.remove(replay, step);
     }

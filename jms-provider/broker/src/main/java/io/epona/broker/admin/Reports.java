@@ -36,7 +36,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
-/** Answers those who want to see how the broker does. Event loop only. */
+/**
+ * Serves monitoring requests: looks up the report by name, authorizes the client and encodes one page. Event loop only.
+ */
 public final class Reports implements RequestHandler {
     private static final int CELL_LENGTH =
             InspectedEncoder.CellsEncoder.sbeBlockLength() + InspectedEncoder.CellsEncoder.textHeaderLength();
@@ -80,7 +82,7 @@ public final class Reports implements RequestHandler {
                 new DestinationReport(state.destinations(), subjects.policies(), deliveries.traffic(), clock));
     }
 
-    /** What there is to tell of. */
+    /** The components that reports read. */
     public record Subjects(
             BrokerState state,
             Deliveries deliveries,
@@ -157,7 +159,7 @@ public final class Reports implements RequestHandler {
         }
     }
 
-    /** No fewer bytes than the frame has. */
+    /** Returns an upper bound of the frame's size. */
     private static int length(List<String> columns, Sheet sheet) {
         int length = Protocol.HEADER_LENGTH
                 + InspectedEncoder.BLOCK_LENGTH
@@ -171,7 +173,7 @@ public final class Reports implements RequestHandler {
         }
         for (Object[] row : sheet.rows()) {
             for (Object value : row) {
-                // UTF-8 takes three bytes for a unit of UTF-16 at most.
+                // A UTF-16 code unit takes at most three bytes in UTF-8.
                 length += value instanceof String text ? 3 * text.length() : 0;
             }
         }

@@ -7,7 +7,7 @@ import io.epona.broker.schedule.Timetable;
 import io.epona.broker.users.Scope;
 import java.util.List;
 
-/** Tells of schedules, in the order of their names. */
+/** Reports the schedules, ordered by name. */
 final class ScheduleReport implements Report {
     private static final List<String> COLUMNS =
             List.of("name", "cron", "zone", "destination", "nextMs", "body", "bodyLength");

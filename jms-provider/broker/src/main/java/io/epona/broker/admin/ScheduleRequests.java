@@ -29,9 +29,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
-/** Makes schedules, and ends them. Event loop only. */
+/** Creates and deletes cron schedules. Event loop only. */
 public final class ScheduleRequests implements RequestHandler {
-    /** How many there may be: each is looked at when one is due. */
+    /** The maximum number of schedules. All of them are scanned whenever one is due. */
     private static final int LIMIT = 10_000;
 
     private static final int CRON_VERSION = 7;
@@ -60,7 +60,7 @@ public final class ScheduleRequests implements RequestHandler {
         return true;
     }
 
-    /** Something that may be refused. */
+    /** An action that may be rejected. */
     private interface Work {
         void run() throws RefusedException;
     }

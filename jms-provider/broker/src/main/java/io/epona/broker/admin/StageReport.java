@@ -7,7 +7,7 @@ import io.epona.broker.report.Sheet;
 import io.epona.journal.timing.Durations;
 import java.util.List;
 
-/** Tells how many messages took up to which time from one stage to the next, as {@link SyncReport} does of syncs. */
+/** Reports the latency histogram of each message stage, in the form of {@link SyncReport}. */
 final class StageReport implements Report {
     private static final List<String> COLUMNS = List.of("stage", "upToNs", "count", "sumNs");
     private static final Stage[] STAGES = Stage.values();

@@ -19,7 +19,7 @@ import io.epona.journal.Journal;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
-/** Tells of the broker as a whole, in one row. */
+/** Reports the state of the whole broker in one row. */
 final class StatusReport implements Report {
     private static final List<String> COLUMNS = List.of(
             "startedMs",

@@ -6,7 +6,10 @@ import io.epona.journal.Journal;
 import io.epona.journal.timing.Durations;
 import java.util.List;
 
-/** Tells how many syncs took up to which time, and longer than the row before; the last row is of all that took longer. */
+/**
+ * Reports the fsync latency histogram. Each row counts the fsyncs between the previous bound and its own; the last row
+ * counts all slower ones.
+ */
 final class SyncReport implements Report {
     private static final List<String> COLUMNS = List.of("upToNs", "count");
 

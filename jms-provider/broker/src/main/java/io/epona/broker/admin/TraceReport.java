@@ -11,7 +11,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 
-/** Tells what became of one message, as far as the log says it; reads a piece of that for each sheet. */
+/** Reports the lifecycle of one message, as far as the log records it. Each page reads a bounded part of the log. */
 final class TraceReport implements Report {
     private static final List<String> COLUMNS = List.of("timeMs", "event", "destination", "detail");
     private static final int PIECE_LENGTH = 512 * 1024;

@@ -1,4 +1,2 @@
-/**
- * What administrators ask for.
- */
+/** Administrative requests and monitoring reports. */
 package io.epona.broker.admin;

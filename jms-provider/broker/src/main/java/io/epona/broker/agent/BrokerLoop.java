@@ -1,22 +1,22 @@
 package io.epona.broker.agent;
 
-/** The event loop that owns the core. */
+/** The event loop on which the broker core runs. */
 public interface BrokerLoop {
-    /** Runs a task on the loop after a time. */
+    /** Runs a task on the event loop after a delay. */
     Timer schedule(long delayMs, Runnable task);
 
-    /** Has another duty cycle follow this one. */
+    /** Requests another duty cycle after the current one. */
     void requestCycle();
 
-    /** Lets go what was written for clients, although the duty cycle has not ended. */
+    /** Sends the frames written so far, without waiting for the end of the duty cycle. */
     default void flush() {}
 
-    /** A clock that counts up, for short times. */
+    /** Returns a monotonic time, for measuring intervals. */
     default long nanoTime() {
         return System.nanoTime();
     }
 
-    /** How much of their budgets the sockets use; all 0 for a loop without sockets. */
+    /** Returns the sockets' usage of their budgets; all 0 for a loop without sockets. */
     default SocketUsage socketUsage() {
         return new SocketUsage(0, 0, 0, 0);
     }
@@ -24,10 +24,10 @@ public interface BrokerLoop {
     /** Established sockets, and the direct memory of frames that are partly received or not sent yet. */
     record SocketUsage(long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes) {}
 
-    /** A task that is due later. */
+    /** A scheduled task. */
     @FunctionalInterface
     interface Timer {
-        /** Makes sure that it does not run any more. */
+        /** Prevents the task from running. */
         void cancel();
     }
 }

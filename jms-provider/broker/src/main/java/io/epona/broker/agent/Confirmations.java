@@ -6,26 +6,28 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Answers to clients that wait for the disk: each goes out once the journal is durable beyond its position, in the
- * order in which they were added. Confirmations of sends and acknowledgements are by far the most, and take no object;
- * those of a session that become due together go out in one frame.
+ * The responses that wait for durability. They are sent in the order in which they were added, each once the journal is
+ * durable beyond its position.
+ *
+ * <p>Confirmations of sends and acknowledgements are by far the most frequent, and allocate nothing. Those of one
+ * session that become due together are sent in one frame.
  */
 public final class Confirmations {
-    /** A session, whose client gets all confirmations that become due together in one frame. */
+    /** The per-session receiver of confirmations, which batches those that become due together. */
     public interface Listener {
-        /** Whether the session waits for no other confirmation than that of its present send. */
+        /** Whether the current send is the session's only unconfirmed one. */
         boolean isNextToConfirm();
 
-        /** Whether no confirmation has been noted since the client was last told. */
+        /** Whether no confirmation has been noted since the last flush. */
         boolean hasNothingToTell();
 
-        /** A send or commit is confirmed, and so much credit returns with it. */
+        /** Notes that a send or commit is confirmed, and returns its credit. */
         void noteConfirmed(long sequence, int creditBytes);
 
-        /** The acknowledgements up to this one are durable. */
+        /** Notes that the acknowledgements up to this sequence are durable. */
         void noteAcknowledged(long sequence);
 
-        /** Sends the client the confirmations that were noted. */
+        /** Sends the noted confirmations to the client. */
         void tell();
     }
 
@@ -37,18 +39,18 @@ public final class Confirmations {
 
     private static final Kind[] KINDS = Kind.values();
 
-    /** Sessions with confirmations that are due and have not been written. */
+    /** The sessions that have noted confirmations to send. */
     private final List<Listener> touched = new ArrayList<>();
 
-    // A ring: the answer in slot i has its fields at i of each array
+    // A ring buffer of parallel arrays, with one slot per response.
     private long[] positions = new long[1024];
     private byte[] kinds = new byte[1024];
     private long[] sequences = new long[1024];
     private int[] lengths = new int[1024];
     private long[] receivedNs = new long[1024];
-    /** Whom the answers are for, in the same order. */
+    /** The listener or task of each response, in ring order. */
     private final FreshQueue<Object> subjects = new FreshQueue<>();
-    /** The session that got the last answer, or the task that wrote it; then that of the answer before. */
+    /** The listener or task of the last response, and the different one before it. */
     private Object lastTold;
 
     private Object formerTold;
@@ -62,19 +64,20 @@ public final class Confirmations {
     }
 
     /**
-     * Confirms a send or commit.
+     * Queues the confirmation of a send or commit.
      *
-     * @param creditBytes return to the session with it
-     * @param sinceNs when it came, by {@link System#nanoTime}
+     * @param creditBytes the credit returned to the session with the confirmation
+     * @param sinceNs when the request arrived, by {@link System#nanoTime}
      */
     public void addSend(long position, Listener listener, long sequence, int creditBytes, long sinceNs) {
         if (position == 0 && listener.isNextToConfirm()) {
-            // The message has left nothing in the journal, so its confirmation need not wait behind those of others.
+            // The message wrote nothing to the journal, so its confirmation need not wait behind those of other
+            // sessions.
             touch(listener);
             listener.noteConfirmed(sequence, creditBytes);
             return;
         }
-        // Not in one expression: adding may put another array in the place of this one.
+        // Two statements, because add may replace the array.
         int at = add(position, Kind.SEND, listener, sequence, creditBytes);
         receivedNs[at] = sinceNs;
     }
@@ -88,37 +91,37 @@ public final class Confirmations {
     }
 
     /**
-     * Adds a task that completes an answer which the client has got already. That answer must leave the broker before
-     * the loop waits for the disk, see {@link #takeToldAhead}.
+     * Adds a task that follows a response already written to the client. That response must be sent before the event
+     * loop blocks on the disk, see {@link #takeToldAhead}.
      */
     public void addLater(long position, Runnable task) {
         addTask(position, task);
         wasToldAhead = true;
     }
 
-    /** Whether a client has got an answer that {@link #addLater} completes, since the last call. */
+    /** Whether {@link #addLater} was called since the last call of this method. */
     public boolean takeToldAhead() {
         boolean taken = wasToldAhead;
         wasToldAhead = false;
         return taken;
     }
 
-    /** How many answers wait. */
+    /** Returns the number of pending responses. */
     public int count() {
         return size;
     }
 
-    /** The session that the first answer in line is for, or the task that writes it; null if none waits. */
+    /** Returns the listener or task of the oldest pending response; null if there is none. */
     Object first() {
         return subjects.peek();
     }
 
-    /** Whether one of the last two answers was for somebody else. */
+    /** Whether either of the two most recent recipients differs from the given one. */
     boolean wasAnotherTold(Object subject) {
         return lastTold != subject || formerTold != subject;
     }
 
-    /** @return its slot */
+    /** @return the slot of the new response */
     private int add(long position, Kind kind, Object subject, long sequence, int length) {
         if (size == positions.length) {
             grow();
@@ -132,7 +135,7 @@ public final class Confirmations {
         return at;
     }
 
-    /** Sends all answers that wait for records before a position; returns whether there were any. */
+    /** Sends the responses whose records precede the durable position, and returns whether there were any. */
     public boolean release(long durablePosition) {
         int before = size;
         while (size > 0 && positions[head] < durablePosition) {

@@ -8,17 +8,17 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.UriOption;
 
 /**
- * What can be set of the core.
+ * The settings of the broker core.
  *
- * @param limits of what it keeps and serves
- * @param resumeGraceMs how long what a lost connection holds is kept for it
+ * @param limits the limits on storage and clients
+ * @param resumeGraceMs how long the unacknowledged messages of a lost connection stay reserved for it
  * @param isDurable whether there is a journal on disk
- * @param durability what confirmations wait for, if a message asks for nothing else
- * @param destinations how queues and topics behave
- * @param users who may connect
- * @param transactions how branches of distributed transactions are kept
- * @param maxHeartbeatMs after which silence, at the latest, clients and broker show that they are there
- * @param heapBudget bytes that the state may take, see {@link HeapBudget}
+ * @param durability the default durability level that confirmations wait for
+ * @param destinations the behavior of queues and topics
+ * @param users the users who may connect
+ * @param transactions the timeout and retention of XA branches
+ * @param maxHeartbeatMs the upper bound of the heartbeat interval
+ * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
  */
 public record CoreSettings(
         Limits limits,
@@ -31,25 +31,25 @@ public record CoreSettings(
         int maxHeartbeatMs,
         long heapBudget) {
 
-    /** So long both may be silent, whatever a client wants. */
+    /** The maximum heartbeat interval, whatever a client requests. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
 
     /**
-     * The same where another node may take over: a machine that dies says nothing, and its clients should look for the next one
-     * before what they hold goes to others.
+     * The maximum heartbeat interval in a cluster. A machine can die silently, and its clients must fail over before
+     * their unacknowledged messages go to other consumers.
      */
     public static final int CLUSTER_HEARTBEAT_MS = 1_000;
 
-    /** How many connections may be accepted and not have introduced themselves; beyond that the oldest goes. */
+    /** The maximum number of sockets that have not completed the handshake. Beyond it the oldest is closed. */
     public static final int MAX_HALF_OPEN = 1024;
 
-    /** How many sessions, and how many consumers, one connection may have. */
+    /** The maximum number of sessions, and of consumers, per connection. */
     public static final int MAX_PER_CONNECTION = 10_000;
 
-    /** What {@code resumeGraceMs} is unless it is set. */
+    /** The default of {@code resumeGraceMs}. */
     public static final int DEFAULT_GRACE_MS = 5_000;
 
-    /** For a broker that is alone, without a heap budget. */
+    /** Creates settings for a single broker without a heap budget. */
     public CoreSettings(
             Limits limits,
             int resumeGraceMs,
@@ -70,29 +70,29 @@ public record CoreSettings(
                 Budgets.UNLIMITED.heap());
     }
 
-    /** The same with another heap budget. */
+    /** Returns a copy with another heap budget. */
     public CoreSettings withHeapBudget(long bytes) {
         return new CoreSettings(
                 limits, resumeGraceMs, isDurable, durability, destinations, users, transactions, maxHeartbeatMs, bytes);
     }
 
     /**
-     * How branches of distributed transactions are kept.
+     * The timeout and retention of XA branches.
      *
-     * @param timeoutMs how long one may take until it is prepared, if its client asks for nothing else
-     * @param outcomeRetentionMs how long it is known how one ended
+     * @param timeoutMs the default time that a branch may take until it is prepared
+     * @param outcomeRetentionMs how long the outcome of a completed branch is retained
      */
     public record Transactions(long timeoutMs, long outcomeRetentionMs) {
-        /** Five minutes, and an hour. */
+        /** A timeout of five minutes and a retention of one hour. */
         public static final Transactions DEFAULT = new Transactions(5 * 60_000, 60 * 60_000);
 
-        /** How long clients try to come back if they are told nothing else, with some time to spare. */
+        /** The clients' default resume timeout, with a margin. */
         private static final long PATIENCE_MS = 2L * UriOption.RESUME_TIMEOUT_MS.defaultValue();
 
         /**
-         * How long it is known what a client had sent that was lost: as long as outcomes, since the commits of local
-         * transactions are among it, but not less than that client may take to come back. It would send again what it did
-         * not know to have arrived.
+         * Returns how long the producer sequences of a lost client are retained. They include the outcomes of local
+         * commits, so this is the outcome retention, but at least the time that the client may take to resume and
+         * resend its unconfirmed messages.
          */
         public long producerRetentionMs() {
             return Math.max(PATIENCE_MS, outcomeRetentionMs);

@@ -3,14 +3,16 @@ package io.epona.broker.agent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has a client wait a moment for another one before its effects are synced. Where two clients commit in turn, each would wait
- * for the other's sync and then for its own; with one sync for both they stay in step, and both are quicker. So it is done
- * only if another client was answered just before, and more and more seldom if that one does not come in time.
+ * Delays an fsync by up to 0.1 ms so that two clients committing alternately share it. Otherwise each would wait for
+ * the other's fsync and then for its own.
+ *
+ * <p>The delay applies only if another client has just received a response, and backs off exponentially when no second
+ * request arrives in time.
  */
 public final class Gathering {
-    /** No more than a quick sync takes. */
+    /** The maximum delay, about the duration of a fast fsync. */
     private static final long LIMIT_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    /** Who was answered longer ago does not ask again at once. */
+    /** A client that received its response longer ago than this is not about to send again. */
     private static final long RECENT_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final int MAX_SKIPPED = 63;
@@ -20,9 +22,9 @@ public final class Gathering {
     private long answeredNs;
     private long startNs;
     private boolean isWaiting;
-    /** How often it will not be tried. */
+    /** The number of upcoming opportunities to skip. */
     private int toSkip;
-    /** How often it was not tried after it had been in vain the last time. */
+    /** The current backoff: the number of opportunities skipped after the last futile delay. */
     private int skipped;
 
     public Gathering(Confirmations confirmations, BrokerLoop loop) {
@@ -30,12 +32,12 @@ public final class Gathering {
         this.loop = loop;
     }
 
-    /** Clients have been answered. */
+    /** Notes that responses were sent. */
     public void onAnswered() {
         answeredNs = loop.nanoTime();
     }
 
-    /** Whether to see first what else comes. */
+    /** Whether to delay the fsync and read the sockets first. */
     public boolean isWorthwhile() {
         int count = confirmations.count();
         if (count != 1) {

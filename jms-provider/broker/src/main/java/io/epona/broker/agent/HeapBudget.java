@@ -7,16 +7,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the broker's state within a budget of heap, by estimates that do not depend on the garbage collector.
+ * Keeps the broker's state within a heap budget, using estimates that do not depend on the garbage collector.
  *
- * <p>Whoever makes the state grow charges an estimate first. Nothing is ever credited: a {@link Census} recomputes the usage
- * from the data structures when a sixteenth of the headroom has been charged, and before a rejection. So a forgotten release
- * cannot leak budget, and removing a message costs nothing. Event loop only.
+ * <p>Code that grows the state charges an estimate first. Nothing is ever credited: a {@link Census} recomputes the
+ * usage from the data structures when a sixteenth of the headroom has been charged, and before a rejection. So a
+ * forgotten release cannot leak budget, and removing a message costs nothing. Event loop only.
  */
 public final class HeapBudget {
     private static final Logger LOGGER = LoggerFactory.getLogger(HeapBudget.class);
 
-    /** A census of so many objects is not repeated within a millisecond for the sake of a rejection. */
+    /** Rate-limits the census before a rejection: the minimum interval is one millisecond per this many objects. */
     private static final int OBJECTS_PER_MS = 500;
 
     /** A budget that was exhausted admits producers again when this fraction of it is free. */
@@ -49,13 +49,13 @@ public final class HeapBudget {
         STORAGE(0, 0),
         /** Messages on which draining depends, and those whose sender would not learn of a rejection. */
         DRAINING(2, 0),
-        /** Connections, sessions, consumers, temporary destinations and transaction branches. */
+        /** Connections, sessions, consumers, temporary destinations and XA branches. */
         CLIENT(4, 2),
-        /** The same of administrators. */
+        /** The same objects when they belong to an administrator. */
         ADMINISTRATOR(5, 3);
 
         private final int reserveSixteenths;
-        /** Clients have this much in any case, so that a broker can be drained whose data exceeds all reserves. */
+        /** The share guaranteed to clients, so that a broker whose data exceeds all reserves can still be drained. */
         private final int guaranteedSixteenths;
 
         Use(int reserveSixteenths, int guaranteedSixteenths) {
@@ -64,7 +64,7 @@ public final class HeapBudget {
         }
     }
 
-    /** Adds up all that the broker holds, but for the bodies in {@link MessageMemory}. Changes nothing. */
+    /** Adds up the broker's state, except for the bodies in {@link MessageMemory}. Has no side effects. */
     @FunctionalInterface
     public interface Census {
         /** Calls the tally once for each object visited. */
@@ -77,13 +77,13 @@ public final class HeapBudget {
         private long clientBytes;
         private long objectCount;
 
-        /** An object that stays when all clients are gone. */
+        /** Counts an object that outlives clients. */
         public void add(long objectBytes) {
             bytes += objectBytes;
             objectCount++;
         }
 
-        /** An object that belongs to a client. */
+        /** Counts an object that belongs to a client. */
         public void addClient(long objectBytes) {
             add(objectBytes);
             clientBytes += objectBytes;
@@ -97,7 +97,7 @@ public final class HeapBudget {
         this.clock = clock;
     }
 
-    /** Called once, when the state is complete. */
+    /** Sets the census. Called once, when the state is fully constructed. */
     public void countBy(Census newCensus) {
         census = newCensus;
     }
@@ -127,7 +127,7 @@ public final class HeapBudget {
         return isFitting;
     }
 
-    /** Charges for the entries that a background task may make of so many bytes of the log, if they fit. */
+    /** Charges for the entries that a background task may create from this many bytes of log, if they fit. */
     public boolean tryChargeBatch(Use use, int logLength) {
         return tryCharge(use, Math.min(logLength / 2, limit / MIN_CENSUS_PARTS + 1));
     }
@@ -141,7 +141,7 @@ public final class HeapBudget {
                 || clientBytes + bytes < sixteenth * use.guaranteedSixteenths;
     }
 
-    /** Counts a rejection of bytes that did not fit, and says why. */
+    /** Counts a rejection and returns the exception that describes it. */
     public RefusedException reject(ErrorCode code, long bytes) {
         rejectionCount++;
         return new RefusedException(
@@ -150,13 +150,13 @@ public final class HeapBudget {
                         + estimate() + " neededBytes=" + bytes + " budget=" + limit + " setting=limits.heap");
     }
 
-    /** Whether nine tenths are used. */
+    /** Whether 90% of the budget is used. */
     public boolean isNear() {
         long nearLevel = limit - limit / 10;
         return (censusThreshold < 0 || estimate() >= nearLevel) && used() >= nearLevel;
     }
 
-    /** In bytes, as recent as the cost of a census allows. */
+    /** Returns the usage in bytes, as recent as the census rate limit allows. */
     public long used() {
         refresh();
         return estimate();
@@ -166,7 +166,7 @@ public final class HeapBudget {
         return limit;
     }
 
-    /** How many requests were rejected since the start. */
+    /** Returns the number of requests rejected since the broker started. */
     public long rejectionCount() {
         return rejectionCount;
     }

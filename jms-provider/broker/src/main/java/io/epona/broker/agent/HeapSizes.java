@@ -1,6 +1,6 @@
 package io.epona.broker.agent;
 
-/** What the {@link HeapBudget} assumes that things take, in bytes: rounded up from a JVM with compressed references. */
+/** The object sizes that {@link HeapBudget} assumes, in bytes, rounded up from a JVM with compressed references. */
 public final class HeapSizes {
     /** A message in one queue or subscription, with the reserve for its delivery. */
     public static final int ENTRY = 48;
@@ -11,19 +11,19 @@ public final class HeapSizes {
     /** A queue, topic or subscription without messages, with its target, counters and table rows. */
     public static final int DESTINATION = 1024;
 
-    /** With its socket. */
+    /** A connection with its socket. */
     public static final int CONNECTION = 6 * 1024;
 
-    /** With its empty transaction. */
+    /** A session with its empty transaction. */
     public static final int SESSION = 1536;
 
-    /** With its place at the queue. */
+    /** A consumer with its dispatch state. */
     public static final int CONSUMER = 1024;
 
-    /** Of a distributed transaction, without its messages. */
+    /** An XA branch without its messages. */
     public static final int BRANCH = 1536;
 
-    /** Without its message. */
+    /** A schedule without its message. */
     public static final int SCHEDULE = 1024;
 
     private static final int NAME_CHARACTER = 4;
@@ -31,12 +31,12 @@ public final class HeapSizes {
 
     private HeapSizes() {}
 
-    /** Names are kept in several forms. */
+    /** Returns the size of a name, which is stored in several forms. */
     public static long ofName(String name) {
         return (long) NAME_CHARACTER * name.length();
     }
 
-    /** A parsed selector. */
+    /** Returns the size of a parsed selector. */
     public static long ofSelector(String text) {
         return (long) SELECTOR_CHARACTER * text.length();
     }

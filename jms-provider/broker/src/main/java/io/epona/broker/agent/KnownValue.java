@@ -3,16 +3,16 @@ package io.epona.broker.agent;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Supplier;
 
-/** Reads enumerations from frames: a newer client may use values that this broker has never heard of. */
+/** Decodes enum fields of frames, in which a newer client may send values unknown to this broker. */
 public final class KnownValue {
     private KnownValue() {}
 
     /**
-     * The value of a field.
+     * Returns the value of an enum field.
      *
-     * @param field decodes it
-     * @param nullValue which says that there is none
-     * @throws ViolationException if there is none, or it is not known
+     * @param field decodes the field
+     * @param nullValue the constant that stands for a missing value
+     * @throws ViolationException if the value is missing or unknown
      */
     public static <T> T of(Supplier<T> field, T nullValue) {
         T value;

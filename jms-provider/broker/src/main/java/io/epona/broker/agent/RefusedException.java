@@ -2,7 +2,7 @@ package io.epona.broker.agent;
 
 import io.epona.protocol.ErrorCode;
 
-/** A request of a client cannot be granted. */
+/** Thrown to reject a client's request with an error code. */
 public final class RefusedException extends Exception {
     private static final long serialVersionUID = 1;
 

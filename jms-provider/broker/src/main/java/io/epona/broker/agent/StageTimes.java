@@ -5,27 +5,27 @@ import io.epona.journal.timing.Durations;
 import java.util.Locale;
 
 /**
- * How long messages take from one stage to the next. Costs a message next to nothing: those that came in together are counted
- * together, and of what a consumer has, one at a time is watched. Event loop only.
+ * Latency histograms for the stages of a message. The cost per message is negligible: messages that arrived together
+ * are recorded together, and each consumer samples one delivery at a time. Event loop only.
  */
 public final class StageTimes {
     private static final long NS_PER_MS = 1_000_000;
     private static final long NUMBERS_PER_MS = 1_000;
 
-    /** Where a message has come to; its time began at the stage before. */
+    /** A stage that a message reaches. Its latency is measured from the preceding stage. */
     public enum Stage {
-        /** From the client's socket to the file. */
+        /** Written to the journal file, measured from the socket read. */
         WRITTEN,
-        /** Durable. */
+        /** Made durable. */
         SYNCED,
-        /** The sender is told. */
+        /** Confirmed to the sender. */
         CONFIRMED,
-        /** For the first time on its way to a consumer, since it came. */
+        /** First delivered to a consumer, measured from its arrival. */
         HANDED_OUT,
-        /** By that consumer. */
+        /** Acknowledged by that consumer. */
         ACKNOWLEDGED;
 
-        /** As in reports. */
+        /** Returns the name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -35,11 +35,11 @@ public final class StageTimes {
 
     private final Journal journal;
     private final Durations[] times = new Durations[STAGES.length];
-    /** When those came in that are confirmed together, and how many they are so far. */
+    /** The arrival time and size of the current batch of confirmed messages. */
     private long receivedNs;
 
     private long receivedCount;
-    /** Likewise how long those waited that are handed out together. */
+    /** The waiting time and size of the current batch of delivered messages. */
     private long waitedMs;
 
     private long handedOutCount;
@@ -51,12 +51,12 @@ public final class StageTimes {
         }
     }
 
-    /** What messages took to get to a stage. */
+    /** Returns the histogram of a stage. */
     public Durations of(Stage stage) {
         return times[stage.ordinal()];
     }
 
-    /** A send or commit is confirmed, {@link #endConfirmed} follows soon. */
+    /** Adds a confirmed send or commit to the batch that {@link #endConfirmed} records. */
     void onConfirmed(long newReceivedNs) {
         if (newReceivedNs != receivedNs) {
             endConfirmed();
@@ -65,14 +65,14 @@ public final class StageTimes {
         receivedCount++;
     }
 
-    /** Counts those that were confirmed. What became durable at several times since the last call counts as of the last. */
+    /** Records the confirmed batch. If several fsyncs completed since the last call, the time of the latest is used. */
     void endConfirmed() {
         if (receivedCount == 0) {
             return;
         }
         long nowNs = System.nanoTime();
         boolean isKnown = journal.writtenNs() != 0;
-        // Another batch may be on its way by now.
+        // The journal may already be writing the next batch.
         long durableNs = isKnown ? Math.max(receivedNs, journal.durableNs()) : receivedNs;
         long writtenNs = isKnown ? Math.max(receivedNs, Math.min(durableNs, journal.writtenNs())) : receivedNs;
         if (isKnown) {
@@ -84,9 +84,9 @@ public final class StageTimes {
     }
 
     /**
-     * A message is handed out for the first time, {@link #endHandedOut} follows soon.
+     * Adds a first delivery to the batch that {@link #endHandedOut} records.
      *
-     * @param number says when it came
+     * @param number the message number, which encodes the arrival time
      */
     public void onHandedOut(long nowMs, long number) {
         long newWaitedMs = nowMs - number / NUMBERS_PER_MS;
@@ -97,7 +97,7 @@ public final class StageTimes {
         handedOutCount++;
     }
 
-    /** Counts those that were handed out. */
+    /** Records the delivered batch. */
     public void endHandedOut() {
         if (handedOutCount > 0) {
             // Less than a millisecond counts as one.

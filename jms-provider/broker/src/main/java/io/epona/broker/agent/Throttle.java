@@ -8,19 +8,24 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.agrona.concurrent.EpochClock;
 
-/** Withholds credit from producers while the broker has no room for more, and refuses what would find none. */
+/**
+ * Withholds credit from producers while the journal or the message memory is saturated, and rejects messages that do
+ * not fit on disk.
+ */
 public final class Throttle {
-    /** What a record says beside the message: always, and for each queue. */
+    /** The size of a record beyond its message: a fixed part, and a part per queue. */
     private static final int RECORD_OVERHEAD = 128;
 
     private static final int QUEUE_OVERHEAD = 16;
 
-    /** What nobody waits for should not have others wait for longer than it takes to write so much. */
+    /**
+     * Background work pauses above this many bytes not yet durable, which bounds the latency that it adds for clients.
+     */
     private static final int BACKGROUND_LIMIT = 512 * 1024;
 
     /** A producer that waits for credit. */
     public interface Waiter {
-        /** There is room again. */
+        /** Called when there is room again. */
         void grantCredit();
     }
 
@@ -41,7 +46,7 @@ public final class Throttle {
         return heap;
     }
 
-    /** Whether producers must wait; it then hears when they need not any more. */
+    /** Whether producers must wait. If so, the waiter is granted credit when there is room again. */
     public boolean mustWait(Waiter waiter) {
         boolean isClosed = isClosed();
         if (isClosed) {
@@ -54,22 +59,22 @@ public final class Throttle {
         return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull());
     }
 
-    /** Whether the disk has so much to do that work in the background should pause for a moment. */
+    /** Whether the write backlog is large enough for background work to pause briefly. */
     public boolean isDiskBusy() {
         return journal.appendPosition() - journal.durablePosition() > BACKGROUND_LIMIT;
     }
 
-    /** Whether the disk has no room for more messages, only for what makes room. */
+    /** Whether the disk has no room for more messages, only for operations that free space. */
     public boolean isDiskFull() {
         return journal.isFull();
     }
 
-    /** Whether so many bytes of messages can be written in one group, however short segments are. */
+    /** Whether this many bytes of messages can be written in one group, whatever the segment size. */
     public boolean hasRoomFor(long length) {
         return journal.hasRoomFor(length);
     }
 
-    /** Refuses a message that needs a segment of its own, if the disk has no room for that. */
+    /** Rejects a message that needs a segment of its own if the disk has no room for one. */
     public void checkRoomFor(StoredMessage message, int queueCount) throws RefusedException {
         long length = message.length() + RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount;
         if (!hasRoomFor(length)) {
@@ -86,7 +91,7 @@ public final class Throttle {
         return "disk is full, consume or free space: " + describeSpace();
     }
 
-    /** Lets the waiting producers go on if there is room again. */
+    /** Grants credit to the waiting producers if there is room again. */
     public void reopen() {
         if (!waiting.isEmpty() && !isClosed()) {
             for (Waiter waiter : waiting) {
@@ -96,7 +101,7 @@ public final class Throttle {
         }
     }
 
-    /** How many producers wait for credit. */
+    /** Returns the number of producers waiting for credit. */
     public int waitingCount() {
         return waiting.size();
     }

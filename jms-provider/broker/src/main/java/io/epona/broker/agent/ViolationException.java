@@ -2,7 +2,7 @@ package io.epona.broker.agent;
 
 import io.epona.protocol.ErrorCode;
 
-/** A client broke the protocol: its connection ends. */
+/** Thrown when a client violates the protocol. Its socket is closed. */
 public final class ViolationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

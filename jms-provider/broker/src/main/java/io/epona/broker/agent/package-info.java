@@ -1,5 +1,5 @@
 /**
- * What every part of the core leans on: the event loop, the ways out to clients, what waits for the disk, and how requests are
- * refused. Event loop only, like all of the core.
+ * The foundations that all parts of the core share: the event loop, client sockets, pending confirmations, resource
+ * budgets and the exceptions that reject requests. Event loop only, like the rest of the core.
  */
 package io.epona.broker.agent;

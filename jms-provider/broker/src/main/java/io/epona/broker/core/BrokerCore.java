@@ -75,11 +75,11 @@ import java.util.function.IntSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The agent that owns the broker's state and the order of work. Everything is called on its event loop, except
- * the constructor, which comes before the loop runs.
+ * Assembles the broker's components and drives their lifecycle. After construction and setup, all methods run on the
+ * event loop unless they say otherwise.
  *
- * <p>A duty cycle: frames of the clients come in and change the state; {@link #endCycle} then hands the effects to the
- * journal, hands out messages and lets the answers go. What depends on the disk follows in {@link #onDurable}.
+ * <p>In a duty cycle, client frames arrive and change the state. {@link #endCycle} then flushes the effects to the
+ * journal, delivers messages and sends responses. Work that waits for the disk continues in {@link #onDurable}.
  */
 public final class BrokerCore {
     private static final long STOP_PAUSE_NS = 100_000;
@@ -119,7 +119,7 @@ public final class BrokerCore {
         this.journal = opener.open(recovery);
         recovery.finish(clock.time());
         state.open(journal);
-        // Nobody can consume these, but reclaim must rather stop than drop them.
+        // These queues cannot be consumed, but compaction must stall rather than drop their messages.
         recovery.nameless().forEach(state.stores().references()::retainAll);
         this.log = new IndexedLog(journal, policies::indexedProperties, loop);
         MessageReader reader = new MessageReader(journal, state.stores());
@@ -164,7 +164,7 @@ public final class BrokerCore {
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 
-    /** All that clients and administrators can ask for, each with what it needs. */
+    /** Builds the handlers for all client and administrator requests. */
     private ClientRequests requests(Policies policies) {
         Deliveries deliveries = service.deliveries();
         Throttle throttle = service.throttle();
@@ -249,59 +249,63 @@ public final class BrokerCore {
                 new Branches(settings, space, state.branches(), loop, deliveries.returns()));
     }
 
-    /** Opens the journal, which tells the handler of every record in it. */
+    /** Opens the journal and replays every record to the handler. */
     @FunctionalInterface
     public interface JournalOpener {
-        /** Opens it; the core uses it, the caller closes it. */
+        /** Opens the journal. The core uses it, and the caller closes it. */
         Journal open(RecoveryHandler onRecovered) throws JournalOpenException;
     }
 
-    /** Keeps indexes of the log beside its files, for searches. Called before it {@linkplain #start serves}. */
+    /** Stores the log's search indexes in the given directory. Must be called before {@link #start}. */
     public void indexIn(Path journalDirectory) {
         log.open(journalDirectory);
     }
 
-    /** Checks the log in the background from now on, unless the rate is 0 or there is no disk. Any thread. */
+    /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void scrubAt(long bytesPerSecond) {
         if (bytesPerSecond > 0 && service.settings().isDurable()) {
             new Scrubber(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
         }
     }
 
-    /** From now on serves these users, with the rights that they have. */
+    /** Applies new users and permissions. */
     public void changeUsers(Users users) {
         service.access().change(users);
         connections.onUsersChanged();
     }
 
     /**
-     * Has administrators make the broker read users and rights again.
+     * Sets the function that reloads users and permissions at an administrator's request.
      *
-     * @param reloader returns at once, and says on any thread how it went: null, or what is wrong
+     * @param reloader must not block; calls its argument on any thread, with null on success and otherwise the error
+     *     text
      */
     public void reloadBy(Consumer<Consumer<String>> reloader) {
         service.access().reloadBy(reloader);
     }
 
-    /** For the leader of a cluster, before it {@linkplain #start serves}: writes no later effects version than this. */
+    /** Caps the effects version at the one that all cluster nodes support. Called on a leader before {@link #start}. */
     public void limitFormatTo(IntSupplier versionOfAllNodes) {
         commonVersion = versionOfAllNodes;
     }
 
-    /** For the leader of a cluster, before it {@linkplain #start serves}: lets administrators inspect it and step down. */
+    /** Lets administrators inspect the cluster and request a step-down. Called on a leader before {@link #start}. */
     public void attach(Agreement agreement) {
         leadership.attach(agreement);
     }
 
     private void onWork(MessageQueue queue) {
-        // While the journal is read there is nobody to hand anything to.
+        // During recovery there are no consumers yet.
         if (service != null) {
             service.deliveries().schedule(queue);
             loop.requestCycle();
         }
     }
 
-    /** Begins to serve. Queues whose former consumers may hold messages wait for them a while. */
+    /**
+     * Starts serving. Messages that consumers may hold from before the restart stay reserved for the resume grace
+     * period.
+     */
     public void start() {
         formerHolders.await();
         activateFormat();
@@ -319,12 +323,12 @@ public final class BrokerCore {
                 .activate(commonVersion.getAsInt(), state.effects());
     }
 
-    /** A client has connected. Its frames go to the handler. */
+    /** Accepts a socket and returns the handler for its frames. */
     public PeerHandler accept(Peer peer) {
         return gate.accept(peer);
     }
 
-    /** Ends a duty cycle: effects go to the disk, messages and answers to the clients. */
+    /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */
     public void endCycle() {
         DutyCycleEvent event = FlightRecording.isOn() ? DutyCycleEvent.begun() : null;
         activateFormat();
@@ -334,17 +338,17 @@ public final class BrokerCore {
         }
     }
 
-    /** How many requests have failed with an internal error without stopping the broker. Each is a bug. */
+    /** Returns how many requests have failed with an internal error without stopping the broker. Each is a bug. */
     public long failedRequestCount() {
         return connections.failedRequestCount();
     }
 
-    /** Whether so much waits for the disk that nothing more should be taken in. */
+    /** Whether the journal's write backlog is so large that sockets should not be read. */
     public boolean isSaturated() {
         return journal.isSaturated();
     }
 
-    /** The journal is durable further than before; a duty cycle's end follows. */
+    /** Called when the journal's durable position has advanced. {@link #endCycle} follows. */
     public void onDurable() {
         service.deliveries().onDurable();
     }
@@ -357,7 +361,7 @@ public final class BrokerCore {
         return audit.run(connections::audit);
     }
 
-    /** Ends all connections and writes down the state. */
+    /** Disconnects all clients and, on a graceful shutdown, writes a checkpoint. */
     public void stop(ErrorCode code, String reason) {
         connections.closeAll(code, reason);
         log.close();

@@ -23,13 +23,15 @@ import org.agrona.concurrent.EpochClock;
  * is durable, dispatch messages, release backpressure and do some maintenance. Event loop only.
  */
 final class DutyCycle {
-    /** With no more than these waiting for the disk, and nothing to be told, the loop may as well wait with them. */
+    /**
+     * With at most this many pending confirmations and nothing to deliver, the event loop may flush the journal itself.
+     */
     private static final int FEW_WAITING = 2;
 
-    /** So long acknowledgements that nobody waits for may be kept back. */
+    /** How long effects that no client waits for, such as acknowledgements, may stay unflushed. */
     private static final int PATIENCE_MS = 5;
 
-    /** How many producers one duty cycle forgets. */
+    /** The maximum number of producers expired in one duty cycle. */
     private static final int FORGET_LIMIT = 1_000;
 
     private final CoreSettings settings;
@@ -80,18 +82,18 @@ final class DutyCycle {
 
     void run() {
         publisher.endCycle();
-        // Before expiry and again before each dispatch: a new value replaces the old one even if it leaves at once.
+        // Index before expiry and before each dispatch: a new last value replaces the old one even if it leaves the
+        // queue at once.
         backlogIndexer.run();
         dueMessages.release();
         int waitingCount = confirmations.count();
-        // Senders hear of what is safe before others get it: what is handed out keeps the loop busy, and often their
-        // socket.
+        // Confirm before dispatching: deliveries keep the event loop busy, and often the sender's socket too.
         confirm();
         if (deliveries.isLong()) {
             loop.flush();
         }
         if (confirmations.count() > FEW_WAITING) {
-            // Meanwhile the disk can work.
+            // Let the disk work during the dispatch.
             journal.flush(effects.takeDemand());
         }
         long handedOut = deliveries.handedOutCount();
@@ -119,7 +121,7 @@ final class DutyCycle {
         forgetProducers();
         maintenance.step();
         if (!mayWait) {
-            // Dispatch may have taken expired messages off the books, and reclaim may have copied some.
+            // Dispatch may have removed expired messages, and compaction may have copied some.
             journal.flush(effects.takeDemand());
         }
         dueMessages.arm();
@@ -131,7 +133,7 @@ final class DutyCycle {
         }
     }
 
-    /** Whether what there is to write may wait for more, which then takes no sync of its own. */
+    /** Whether the flush may be delayed, so that the pending effects share an fsync with later ones. */
     private boolean mayWait(boolean isBusy) {
         if (effects.areAllPatient() && confirmations.count() == 0) {
             if (!isWriteScheduled) {
@@ -141,7 +143,7 @@ final class DutyCycle {
             return true;
         }
         if (!isBusy && effects.isAnyUrgent() && gathering.isWorthwhile()) {
-            // Sockets are read before that.
+            // The event loop reads the sockets before it runs this task.
             loop.schedule(0, () -> {});
             return true;
         }
@@ -153,7 +155,7 @@ final class DutyCycle {
         journal.flush(effects.takeDemand());
     }
 
-    /** Clients that were lost long ago do not come back. */
+    /** Expires the sequences of producers whose clients were lost too long ago to resume. */
     private void forgetProducers() {
         long untilMs = clock.time() - settings.transactions().producerRetentionMs();
         if (!producers.forgetAbandoned(untilMs, effects, FORGET_LIMIT)) {

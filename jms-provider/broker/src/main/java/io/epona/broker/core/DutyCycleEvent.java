@@ -8,7 +8,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Threshold;
 
-/** All clients waited for one duty cycle. */
+/** JFR event for a duty cycle that stalled all clients. */
 @Name("epona.DutyCycle")
 @Label("Duty Cycle")
 @Category("Epona")
@@ -16,7 +16,7 @@ import jdk.jfr.Threshold;
 @StackTrace(false)
 @Threshold("20 ms")
 final class DutyCycleEvent extends Event {
-    /** Only if there {@linkplain io.epona.journal.timing.FlightRecording#isOn is a recording}. */
+    /** Call only while {@linkplain io.epona.journal.timing.FlightRecording#isOn a recording is active}. */
     static DutyCycleEvent begun() {
         DutyCycleEvent event = new DutyCycleEvent();
         event.begin();

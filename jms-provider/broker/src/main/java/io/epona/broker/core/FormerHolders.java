@@ -13,7 +13,10 @@ import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections that may still hold messages from before a restart; their queues wait for them a while. Event loop only. */
+/**
+ * Reserves messages after a restart for the connections that may still hold them, until the resume grace period ends.
+ * Event loop only.
+ */
 final class FormerHolders {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormerHolders.class);
 
@@ -32,7 +35,7 @@ final class FormerHolders {
         this.connections = connections;
     }
 
-    /** The broker begins to serve: waits for them until the grace period is over. */
+    /** Starts the grace period. */
     void await() {
         for (MessageQueue queue : destinations.durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
@@ -48,7 +51,8 @@ final class FormerHolders {
         for (MessageQueue queue = queues.poll(); queue != null; queue = queues.poll()) {
             for (Object holder : queue.awaitedHolders().all()) {
                 ConnectionId connection = (ConnectionId) holder;
-                // One that is back, but has not yet said all that it has, must be awaited after the next restart, too.
+                // A connection that has reconnected but not finished its resume stays attached, so that the next
+                // restart awaits it too.
                 if (!connections.isAttached(connection, queue)) {
                     LOGGER.info(
                             "consumer not seen again since the restart: client={} queue={}", connection, queue.name());
@@ -61,7 +65,9 @@ final class FormerHolders {
         loop.requestCycle();
     }
 
-    /** Until all former consumers are back or given up, the oldest of the log may be all that tells of them. */
+    /**
+     * Whether any connection is still awaited. Until none is, the oldest part of the log may be the only record of it.
+     */
     boolean areAwaited() {
         while (!queues.isEmpty() && queues.peek().awaitedHolders().isEmpty()) {
             queues.remove();

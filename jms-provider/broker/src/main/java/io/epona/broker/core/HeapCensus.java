@@ -5,7 +5,10 @@ import io.epona.broker.destination.DestinationCensus;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.session.Connections;
 
-/** All that counts against the heap budget. Delivery traces and branch outcomes have bounds of their own. Event loop only. */
+/**
+ * Counts everything that is charged to the heap budget. Delivery traces and XA outcomes have their own bounds. Event
+ * loop only.
+ */
 record HeapCensus(BrokerState state, Connections connections) implements HeapBudget.Census {
     @Override
     public void count(HeapBudget.Tally tally) {

@@ -1,5 +1,6 @@
 /**
- * Puts the core together and drives it: {@link io.epona.broker.core.BrokerCore} owns the order of work. The core meets the
- * network through {@link io.epona.broker.agent.Peer} and {@link io.epona.broker.agent.BrokerLoop} only.
+ * Assembles and drives the broker: {@link io.epona.broker.core.BrokerCore} builds the components, and {@code DutyCycle}
+ * defines the order of work. The core reaches the network only through {@link io.epona.broker.agent.Peer} and {@link
+ * io.epona.broker.agent.BrokerLoop}.
  */
 package io.epona.broker.core;

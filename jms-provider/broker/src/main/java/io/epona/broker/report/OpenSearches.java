@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Searches that a report goes on with when the next sheet is asked for. Those that nobody goes on with are forgotten when there are
- * too many.
+ * The log searches that a report continues when its next page is requested. The oldest is evicted when there are too
+ * many.
  */
 public final class OpenSearches<S> {
     private static final int LIMIT = 32;
@@ -13,12 +13,12 @@ public final class OpenSearches<S> {
     private final Map<Long, S> byPlace = new LinkedHashMap<>();
     private long lastPlace;
 
-    /** The search behind this place, null if it is forgotten. */
+    /** Removes and returns the search for a cursor; null if it was evicted. */
     public S take(long place) {
         return byPlace.remove(place);
     }
 
-    /** Keeps a search; returns the place behind which it goes on. */
+    /** Stores a search and returns the cursor with which to continue it. */
     public long keep(S search) {
         if (byPlace.size() == LIMIT) {
             byPlace.remove(byPlace.keySet().iterator().next());

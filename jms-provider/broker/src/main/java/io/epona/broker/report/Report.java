@@ -3,27 +3,30 @@ package io.epona.broker.report;
 import io.epona.broker.agent.RefusedException;
 import java.util.List;
 
-/** Tells of one subject, in rows. Event loop only, where others wait: so little at a time that no send could feel it. */
+/**
+ * A tabular monitoring report, read in pages. It runs on the event loop, so each page must be cheap enough not to delay
+ * sends.
+ */
 public interface Report {
-    /** What each row says. */
+    /** Returns the column names. */
     List<String> columns();
 
-    /** Whether every user may ask for it, because {@link #fill} checks the permission. */
+    /** Whether any user may request the report, because {@link #fill} checks the permission. */
     default boolean checksPermission() {
         return false;
     }
 
-    /** Whether each row is of one destination, so that who administers a few may see those. */
+    /** Whether each row describes one destination, so that a user who administers only some can see those rows. */
     default boolean isByDestination() {
         return false;
     }
 
     /**
-     * Adds rows until the sheet is full, all have been added, or it has looked at enough.
+     * Adds rows until the page is full, the report is complete, or the scan limit is reached.
      *
-     * @param about what to tell of, empty for everything
-     * @param after where a former sheet has {@linkplain Sheet#goOnBehind come to}, 0 to begin
-     * @throws RefusedException if there is nothing of that name
+     * @param about the subject to report on; empty for everything
+     * @param after the {@linkplain Sheet#goOnBehind cursor} of the previous page; 0 for the first
+     * @throws RefusedException if the subject does not exist
      */
     void fill(Sheet sheet, String about, long after) throws RefusedException;
 }

@@ -6,9 +6,9 @@ import io.epona.protocol.text.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Some rows of a report, and where to go on. */
+/** One page of a report's rows, with the cursor for the next page. */
 public final class Sheet {
-    /** To collect so many takes some 30 microseconds. */
+    /** Collecting this many rows takes about 30 microseconds. */
     private static final int MAX_ROWS = 100;
     /** In characters. The row that reaches it is the last, so a page is far smaller than the largest frame. */
     private static final int TEXT_LIMIT = 64 * 1024;
@@ -21,9 +21,9 @@ public final class Sheet {
     private boolean isComplete = true;
 
     /**
-     * An empty one.
+     * Creates an empty page.
      *
-     * @param wantedRows how many rows are asked for; there may be fewer on it
+     * @param wantedRows the requested number of rows; the page may hold fewer
      */
     public Sheet(int wantedRows, Viewer viewer) {
         this.viewer = viewer;
@@ -34,12 +34,12 @@ public final class Sheet {
         return rows.size() >= limit || textLength >= TEXT_LIMIT;
     }
 
-    /** Whether a row about a destination may be added, provided that it says nothing of its messages' contents. */
+    /** Whether the viewer may see a row about the destination, provided that it reveals no message content. */
     public boolean shows(Scope destination) {
         return viewer.mayMonitor(destination);
     }
 
-    /** Who reads it. */
+    /** Returns the permissions of the client that reads the page. */
     public Viewer viewer() {
         return viewer;
     }
@@ -56,7 +56,7 @@ public final class Sheet {
         rows.add(values);
     }
 
-    /** There is more behind a place, which the next sheet is given. */
+    /** Marks the report as incomplete, and sets the cursor from which the next page continues. */
     public void goOnBehind(long place) {
         next = place;
         isComplete = false;

@@ -6,15 +6,18 @@ import io.epona.broker.users.Scope;
 
 /** The permissions of the client that reads a report. */
 public interface Viewer {
-    /** Whether it may see that a destination exists, and its counters, properties and consumers. */
+    /** Whether the client may see that a destination exists, and its counters, properties and consumers. */
     boolean mayMonitor(Scope destination);
 
-    /** Whether it may see headers, properties and bodies of a destination's messages, or test them with a selector. */
+    /**
+     * Whether the client may see headers, properties and bodies of a destination's messages, or test them with a
+     * selector.
+     */
     boolean mayReadMessages(Scope destination);
 
-    /** Whether it may follow a message, whose id it knows, through a destination. */
+    /** Whether the client may trace a message, whose id it knows, through a destination. */
     boolean mayTrace(Scope destination);
 
-    /** Rejects the request if it lacks a right. */
+    /** Rejects the request if the client lacks the permission. */
     void require(Right right, Scope scope) throws RefusedException;
 }

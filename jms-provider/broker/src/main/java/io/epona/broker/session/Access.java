@@ -5,11 +5,11 @@ import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
-/** Who may connect and do what, and how those fared who tried. Event loop only. */
+/** Holds the current users and permissions, and the backoff for failed logins. Event loop only. */
 public final class Access {
     private final FailureBrake brake;
     private Users users;
-    /** Null if there is nothing to read again. */
+    /** Null if the broker has no users file. */
     private Consumer<Consumer<String>> reloader;
 
     public Access(Users users, FailureBrake brake) {
@@ -17,7 +17,7 @@ public final class Access {
         this.brake = brake;
     }
 
-    /** Whether rules say who may use which destination. */
+    /** Whether permission rules are configured. */
     public boolean hasRights() {
         return users.hasRights();
     }
@@ -30,20 +30,20 @@ public final class Access {
         return brake;
     }
 
-    /** Others hold from now on. */
+    /** Replaces the users and permissions. */
     public void change(Users newUsers) {
         users = newUsers;
     }
 
-    /** How users and rights are read again. */
+    /** Sets the function that reloads users and permissions. */
     public void reloadBy(Consumer<Consumer<String>> newReloader) {
         reloader = newReloader;
     }
 
     /**
-     * Has users and rights read again.
+     * Starts a reload of users and permissions.
      *
-     * @param onEnd hears on any thread how it went: null, or what is wrong
+     * @param onEnd called on any thread, with null on success and otherwise the error text
      */
     public void reload(Consumer<String> onEnd) throws RefusedException {
         if (reloader == null) {

@@ -7,7 +7,7 @@ import io.epona.broker.store.EffectWriter;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
-/** Answers what clients ask for: at once, or when all that was written until then is durable. Event loop only. */
+/** Sends responses to clients, either immediately or once everything appended so far is durable. Event loop only. */
 public final class Answers {
     private final OutgoingFrames frames;
     private final Confirmations confirmations;
@@ -21,7 +21,7 @@ public final class Answers {
         this.containment = new Containment(effects);
     }
 
-    /** For the validation phase of requests that change something. */
+    /** Returns the guard for the validation phase of requests that change state. */
     public Containment containment() {
         return containment;
     }
@@ -39,17 +39,20 @@ public final class Answers {
         return frames;
     }
 
-    /** Runs a task when all that was written until now is durable. */
+    /** Runs a task once everything appended so far is durable. */
     public void whenDurable(Runnable task) {
         confirmations.addTask(effects.lastPosition(), task);
     }
 
-    /** Likewise, for what nobody waits for. */
+    /** Like {@link #whenDurable(Runnable)}, for a task that follows a response which the client already has. */
     void later(Runnable task) {
         confirmations.addLater(effects.lastPosition(), task);
     }
 
-    /** Tells a client when all that was written until now is durable; one that has resumed meanwhile asks again. */
+    /**
+     * Responds once everything appended so far is durable. A client that has resumed meanwhile gets no response: it
+     * resends the request.
+     */
     public void whenDurable(Connection connection, Consumer<Peer> answer) {
         int generation = connection.generation();
         whenDurable(() -> {
@@ -59,22 +62,22 @@ public final class Answers {
         });
     }
 
-    /** Likewise, for what has no other answer than that it is done. */
+    /** Reports success once everything appended so far is durable. */
     public void doneWhenDurable(Connection connection, long request) {
         whenDurable(connection, peer -> frames.done(peer, request));
     }
 
-    /** It is done, and nothing has to be durable for it. */
+    /** Reports success immediately. */
     public void done(Connection connection, long request) {
         connection.tell(peer -> frames.done(peer, request));
     }
 
-    /** It cannot be done. */
+    /** Rejects a request immediately. */
     public void refuse(Connection connection, long request, RefusedException reason) {
         refuse(connection, request, reason.code(), reason.getMessage());
     }
 
-    /** It cannot be done. */
+    /** Rejects a request immediately. */
     public void refuse(Connection connection, long request, ErrorCode code, String reason) {
         connection.tell(peer -> frames.refused(peer, request, code, reason));
     }

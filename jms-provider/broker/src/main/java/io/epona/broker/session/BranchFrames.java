@@ -14,7 +14,7 @@ import java.util.List;
 import javax.transaction.xa.Xid;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes what the broker says of branches. */
+/** Encodes the broker's responses to XA requests. */
 final class BranchFrames {
     private static final int HEADER = Protocol.HEADER_LENGTH;
     private static final int EMPTY_LIST_LENGTH =
@@ -23,7 +23,7 @@ final class BranchFrames {
     private static final int LENGTH_FIELDS = BranchesListedEncoder.BranchesEncoder.globalIdHeaderLength()
             + BranchesListedEncoder.BranchesEncoder.qualifierHeaderLength()
             + BranchesListedEncoder.BranchesEncoder.clientIdHeaderLength();
-    /** The most that one branch takes, but for its client id. */
+    /** The maximum encoded size of one branch, excluding its client id. */
     private static final int LISTED_LENGTH = BranchesListedEncoder.BranchesEncoder.sbeBlockLength()
             + LENGTH_FIELDS
             + Xid.MAXGTRIDSIZE
@@ -33,7 +33,7 @@ final class BranchFrames {
     private final BranchAnsweredEncoder answered = new BranchAnsweredEncoder();
     private final BranchesListedEncoder listed = new BranchesListedEncoder();
 
-    /** A branch and how it stands. */
+    /** One row of a branch listing. The branch is null if it was completed heuristically. */
     record Listed(BranchXid xid, BranchState state, Branch branch, long completedMs) {}
 
     void answer(Peer peer, long request, long session, BranchAnswer answer) {

@@ -22,14 +22,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decodes what a client says about branches, has it done, and answers. */
+/** Executes the XA requests of clients (start, end, complete, list) and responds to them. Event loop only. */
 public final class BranchRequests {
     private static final Logger LOGGER = LoggerFactory.getLogger(BranchRequests.class);
 
-    /** Nobody waits for the answer. */
+    /** The request id of a client that expects no response. */
     private static final long NO_REQUEST = 0;
 
-    /** How long a branch waits for its destinations before it is rolled back. */
+    /** How long a branch waits for full or paused destinations before it is rolled back. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
 
     private static final long RETRY_MS = 20;
@@ -55,7 +55,7 @@ public final class BranchRequests {
         answer(connection, session, request, branches.end(session, end));
     }
 
-    /** Neither a start nor an end promises anything that must be durable. */
+    /** Responds immediately: neither start nor end promises durability. */
     private void answer(Connection connection, ClientSession session, long request, BranchAnswer answer) {
         if (request != NO_REQUEST) {
             connection.tell(peer -> frames.answer(peer, request, session.number(), answer));
@@ -68,17 +68,17 @@ public final class BranchRequests {
         complete(connection, session, new Completion(request, verb, xid, parts, loop.nanoTime()));
     }
 
-    /** What a client asks for, and since when. */
+    /** A completion request and its arrival time. */
     private record Completion(long request, BranchVerb verb, BranchXid xid, long parts, long sinceNs) {}
 
-    /** One that has sent to a full or paused destination is tried again for a while. */
+    /** Retries for a limited time if the branch has sent to a full or paused destination. */
     private void complete(Connection connection, ClientSession session, Completion wanted) {
         BranchVerb verb = wanted.verb();
         BranchXid xid = wanted.xid();
         if (completion.shouldWait(verb, xid) && loop.nanoTime() - wanted.sinceNs() < PATIENCE_NS) {
             int generation = connection.generation();
             loop.schedule(RETRY_MS, () -> {
-                // On another socket the client asks again.
+                // After a resume the client resends the request.
                 if (connection.generation() == generation && connection.peer() != null) {
                     complete(connection, session, wanted);
                 }
@@ -106,8 +106,8 @@ public final class BranchRequests {
     }
 
     /**
-     * Preparing a checked transaction has the broker create the group's queue and write to it, and deciding one answers the
-     * question there. Both are for users of that queue.
+     * Preparing a checked transaction makes the broker create the group's queue and write to it, and completing one
+     * answers the check in that queue. Both therefore require a permission on that queue.
      */
     private void requireGroupMember(Permissions permissions, BranchVerb verb, BranchXid xid) throws RefusedException {
         Branch branch = branches.store().find(xid);
@@ -125,7 +125,7 @@ public final class BranchRequests {
 
     void list(Connection connection, ClientSession session, long request, boolean isAll) {
         answers.readOnly(connection, request, () -> {
-            // What is prepared any transaction manager may see: it has to recover.
+            // Any transaction manager may list prepared branches, because it needs them for recovery.
             if (isAll) {
                 connection.permissions().require(Right.ADMINISTER, Scope.BROKER);
             }
@@ -135,7 +135,7 @@ public final class BranchRequests {
         });
     }
 
-    /** @param isAll whether those are meant, too, that are not prepared */
+    /** @param isAll whether to include branches that are not prepared */
     private List<BranchFrames.Listed> listed(boolean isAll) {
         List<BranchFrames.Listed> listed = new ArrayList<>();
         for (Branch branch : branches.store().all()) {

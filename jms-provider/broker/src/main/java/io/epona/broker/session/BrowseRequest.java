@@ -1,11 +1,11 @@
 package io.epona.broker.session;
 
 /**
- * Which messages of a queue a browser wants to see next.
+ * A queue browser's request for its next page of messages.
  *
- * @param lastMessage the number that the snapshot ends with; 0 to take one
- * @param priority of the last message that was looked at
- * @param afterMessage its number
+ * @param lastMessage the message number that ends the snapshot; 0 to take a new snapshot
+ * @param priority the priority of the last message examined
+ * @param afterMessage the number of the last message examined
  */
 record BrowseRequest(
         long request,

@@ -19,11 +19,11 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Shows clients the messages of a queue without giving them any. A request says where the one before it came to, so nothing
- * is kept in between; one after the other is answered, each in a task of the loop, with a limited number of messages.
+ * Serves queue browsers. Each request carries the cursor of the previous response, so the broker keeps no state between
+ * requests. Requests are served one at a time, each in its own event loop task and with a bounded number of messages.
  */
 public final class Browsing {
-    /** How many requests may wait, of all clients. */
+    /** The maximum number of pending requests, across all clients. */
     private static final int PENDING_LIMIT = 10_000;
 
     private static final int RETRY_MS = 5;
@@ -45,7 +45,7 @@ public final class Browsing {
         this.answers = answers;
     }
 
-    /** Has a request answered, once everything that is in the queue now is durable. */
+    /** Queues a request, to be served once all messages now in the queue are durable. */
     void browse(Connection connection, BrowseRequest request) throws RefusedException {
         ClientSession session = connection.session(request.session());
         Selector selector = answers.containment().get(connection, () -> validate(connection, request));
@@ -73,7 +73,7 @@ public final class Browsing {
     }
 
     private record Pending(Connection connection, int generation, Consumer<Peer> answer) {
-        /** Returns false if the client cannot take messages now. */
+        /** Returns false if the client's socket is not writable. */
         boolean tryAnswer() {
             Peer peer = connection.peer();
             if (peer == null || connection.generation() != generation) {

@@ -20,9 +20,9 @@ import io.epona.broker.transaction.Range;
 import io.epona.protocol.Protocol;
 import java.util.concurrent.TimeUnit;
 
-/** A consumer of a client: its place at a queue, and the way to it. */
+/** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
 final class ClientConsumer implements DeliveryTarget {
-    /** One that has not acknowledged anything for so long is slow, if messages wait. */
+    /** A consumer that has acknowledged nothing for this long is slow, if messages are waiting. */
     private static final long SLOW_MS = 30_000;
 
     private final Connection connection;
@@ -31,28 +31,28 @@ final class ClientConsumer implements DeliveryTarget {
     private final Deliveries deliveries;
     private final OutgoingFrames frames;
     private final QueueConsumer consumer;
-    /** The subscription that ends with its last consumer, null if it takes from something else. */
+    /** The non-durable subscription that this consumer reads; null for a queue or a durable subscription. */
     private final VolatileSubscription subscription;
 
     private final boolean isLoaded;
     private final String selector;
     private final long sinceMs;
 
-    /** The deliveries that a resuming client has yet to name. */
+    /** Tracks the unacknowledged deliveries that a resuming client claims. */
     private final Holding holding = new Holding(this);
 
     private int generation;
     private boolean isClosed;
-    /** What is remembered of all that it gets, null before it got anything. */
+    /** The trace event shared by all deliveries to this consumer; null before the first delivery. */
     private DeliveryHistory.Happening delivered;
 
     private int deliveredPlace = DeliveryHistory.NOWHERE;
 
-    /** When its client's process last sent something that acknowledged a message, by {@link System#nanoTime}. */
+    /** When the last acknowledgement was read from the socket, by {@link System#nanoTime}. */
     private long acknowledgedNs;
 
     private boolean hasAcknowledged;
-    /** The delivery whose time until its acknowledgement is measured, 0 for none, and when it was handed out. */
+    /** The delivery sampled for acknowledgement latency (0 for none), and when it was delivered. */
     private long watchedId;
 
     private long watchedNs;
@@ -75,8 +75,8 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /**
-     * A consumer for messages that are loaded from another one: it takes none by itself, and ends when they are
-     * settled.
+     * Creates a consumer for deliveries loaded from another consumer. It receives no messages itself, and is removed
+     * once those deliveries are settled.
      */
     ClientConsumer(ClientSession session, Connection connection, int number, ClientConsumer source) {
         this.session = session;
@@ -96,10 +96,10 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /**
-     * What a consumer takes from.
+     * The queue that a consumer reads.
      *
-     * @param subscription the one without durability whose queue it is, else null
-     * @param filter which messages of the queue it wants, null for all
+     * @param subscription the non-durable subscription that owns the queue; null otherwise
+     * @param filter the consumer's selector; null for all messages
      */
     record Source(MessageQueue queue, VolatileSubscription subscription, EntryFilter filter) {
         static Source of(VolatileSubscription subscription) {
@@ -108,9 +108,9 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /**
-     * Its client has acknowledged messages.
+     * Updates the statistics after the client has acknowledged messages.
      *
-     * @param alone how many of them by themselves, not in a transaction
+     * @param alone how many of them were acknowledged outside a transaction
      */
     void onAcknowledged(Range range, long alone) {
         if (subscription != null) {
@@ -122,7 +122,7 @@ final class ClientConsumer implements DeliveryTarget {
         acknowledgedNs = connection.lastReadNs();
         hasAcknowledged = true;
         if (watchedId != 0 && watchedId <= range.to()) {
-            // If it is not among these it has come back.
+            // If the sampled delivery precedes the range, it was requeued.
             if (watchedId >= range.from()) {
                 deliveries.stages().of(StageTimes.Stage.ACKNOWLEDGED).add(acknowledgedNs - watchedNs);
             }
@@ -130,12 +130,12 @@ final class ClientConsumer implements DeliveryTarget {
         }
     }
 
-    /** When that was, 0 for never. */
+    /** Returns the time of the last acknowledgement; 0 if there was none. */
     long acknowledgedMs(long nowMs) {
         return hasAcknowledged ? nowMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - acknowledgedNs) : 0;
     }
 
-    /** Whether others wait for messages that it has and does not acknowledge, or for it to take more. */
+    /** Whether the consumer holds others up, by not acknowledging its messages or by not accepting more. */
     boolean isSlow(long nowMs) {
         long longAgoMs = nowMs - SLOW_MS;
         return !isLoaded && Math.max(sinceMs, acknowledgedMs(nowMs)) < longAgoMs && consumer.isHoldingUp(longAgoMs);
@@ -145,7 +145,7 @@ final class ClientConsumer implements DeliveryTarget {
         return sinceMs;
     }
 
-    /** Empty for none. */
+    /** Returns the empty string if there is no selector. */
     String selector() {
         return selector;
     }
@@ -167,7 +167,6 @@ final class ClientConsumer implements DeliveryTarget {
         return number;
     }
 
-    /** Its place at the queue. */
     QueueConsumer place() {
         return consumer;
     }
@@ -184,33 +183,36 @@ final class ClientConsumer implements DeliveryTarget {
         return holding;
     }
 
-    /** Starts anew on another socket. What the former one left in flight stays so until it is known what the client holds. */
+    /**
+     * Resets the consumer for a new socket. Deliveries made on the previous socket stay in flight until the client has
+     * listed those that it still holds.
+     */
     void reopen(long nextDeliveryId) {
         consumer.clearCredit();
         consumer.deactivate();
         consumer.resumeAt(nextDeliveryId);
         consumer.limitInFlight(Protocol.MAX_IN_FLIGHT);
         generation = connection.generation();
-        // Its client may be elsewhere.
+        // The client's address may have changed.
         delivered = null;
     }
 
-    /** As {@link QueueConsumer#setPriority}. */
+    /** See {@link QueueConsumer#setPriority}. */
     void setPriority(int priority) {
         consumer.setPriority(priority);
     }
 
-    /** As {@link QueueConsumer#treatGroups}. */
+    /** See {@link QueueConsumer#treatGroups}. */
     void treatGroups(boolean singly, boolean canSayWhenStarved) {
         consumer.treatGroups(singly, canSayWhenStarved);
     }
 
-    /** Its application waits for more before it settles what it has. */
+    /** Notes that the application waits for more messages before it settles those that it has. */
     void starve() {
         consumer.starve();
     }
 
-    /** Whether messages that it gives back may go to consumers of other connections. */
+    /** Whether requeued messages may go to consumers of other connections. */
     boolean isSharing() {
         boolean isOwn = subscription == null
                 ? TemporaryDestinations.isTemporary(queue().name())
@@ -219,36 +221,36 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /**
-     * Keeps or takes a message that the client says it holds, behind all that are in flight and stay.
+     * Keeps or re-locks a message that a resuming client claims, ordered after the deliveries that stay in flight.
      *
-     * <p>A message that is gone was acknowledged by this client as long as it was locked for it: nobody else could have it.
-     * Once the hold has ended, others may have acknowledged it.
+     * <p>While the reservation lasts, a message that no longer exists must have been acknowledged by this client, since
+     * no other could receive it. Once the reservation has ended, another client may have acknowledged it.
      *
-     * @param hasHoldEnded whether the messages went back to the queue since the client got them
-     * @return false if the client must not go on with the message
+     * @param hasHoldEnded whether the messages were requeued after the client received them
+     * @return false if the client must discard the message
      */
     boolean hold(long deliveryId, long messageNumber, boolean hasHoldEnded) {
         if (subscription != null && subscription.isEnded() || consumer.hasInFlight(deliveryId, messageNumber)) {
             return true;
         } else if (hasHoldEnded && !consumer.queue().awaitedHolders().isEmpty()) {
-            // Of the holders that are awaited after a restart, one may have got the message meanwhile.
+            // One of the connections awaited after a restart may have received the message meanwhile.
             return false;
         } else if (hasHoldEnded && (consumer.isStandby() || HeldMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
-            // Another consumer has taken over the exclusive queue, or the group of the message.
+            // Another consumer has taken over the exclusive queue or the message's group.
             return false;
         }
         HeldState state = HeldMessageLocks.lockHeld(consumer.queue(), messageNumber, (chunk, index) -> {
             putBackAny(deliveryId, Long.MAX_VALUE);
             consumer.hold(deliveryId, chunk, index);
             if (hasHoldEnded && chunk.deliveryCount(index) == 0) {
-                // Should it come again, its first delivery counts: that of this client, before the hold ended.
+                // Count the earlier delivery to this client, so that a redelivery is marked as one.
                 chunk.countDelivery(index);
             }
         });
         return state == HeldState.LOCKED || state == HeldState.GONE && !hasHoldEnded;
     }
 
-    /** Gives the client what there is for it at this time, then takes back what credit is left if that is asked for. */
+    /** Delivers the messages available now, then revokes the remaining credit if requested. */
     void look(boolean endsCredit, Runnable onDone) {
         deliveries.afterTurn(queue(), () -> {
             if (endsCredit) {
@@ -258,12 +260,12 @@ final class ClientConsumer implements DeliveryTarget {
         });
     }
 
-    /** Whether it gets messages as soon as it has credit. */
+    /** Whether the consumer receives messages as soon as it has credit. */
     boolean isActive() {
         return consumer.isActive();
     }
 
-    /** Puts back what is in flight from one delivery to another, both included, which the client has not seen. */
+    /** Requeues any in-flight deliveries in the inclusive range, as not yet delivered to the application. */
     void putBackAny(long from, long to) {
         if (consumer.hasAnyInFlight(from, to)) {
             putBack(from, to, Returns.Reason.UNSEEN);
@@ -296,17 +298,22 @@ final class ClientConsumer implements DeliveryTarget {
         deliveries.returns().putBack(consumer, from, to, reason);
     }
 
-    /** The client says that a message had expired before the application could see it. */
+    /** Handles the client's report that a message expired before it reached the application. */
     void expire(long deliveryId) {
         deliveries.expire(consumer, deliveryId);
     }
 
-    /** Takes over a delivery of another consumer of the same queue; nothing if that does not have it any more. */
+    /**
+     * Takes over a delivery from another consumer of the same queue; does nothing if that consumer no longer has it.
+     */
     void load(ClientConsumer from, long id, long ownId) {
         from.takeInFlight(id, id, (chunk, index) -> consumer.hold(ownId, chunk, index));
     }
 
-    /** Whether its deliveries were loaded, so that the application need not have seen them although it is closed. */
+    /**
+     * Whether the deliveries were loaded. If so, they may not have reached the application although the consumer is
+     * closed.
+     */
     boolean isLoaded() {
         return isLoaded;
     }
@@ -315,13 +322,14 @@ final class ClientConsumer implements DeliveryTarget {
         return isClosed;
     }
 
-    /** Whether it is closed and has nothing left to acknowledge. */
+    /** Whether the consumer is closed and has no unacknowledged deliveries. */
     boolean isSpent() {
         return isClosed && consumer.inFlightCount() == 0;
     }
 
     /**
-     * Takes nothing more. What the application has seen stays locked until its session settles it; the rest goes back.
+     * Stops delivery. Messages that reached the application stay locked until the session settles them; the rest are
+     * requeued.
      */
     void close(long deliveredTo) {
         if (isClosed) {
@@ -337,7 +345,7 @@ final class ClientConsumer implements DeliveryTarget {
         }
     }
 
-    /** The consumer is spent: its subscription need not know it any more. */
+    /** Removes the closed, fully settled consumer from its subscription. */
     void leave() {
         if (subscription != null) {
             subscription.leave(this);
@@ -349,7 +357,9 @@ final class ClientConsumer implements DeliveryTarget {
         return (int) sinceMs + deliveredPlace + (delivered == null ? 1 : 0);
     }
 
-    /** On a new socket the client gets nothing before it has said what it holds: until then ids count from another place. */
+    /**
+     * After a resume nothing is delivered until the client has reopened the consumer, which resets the delivery ids.
+     */
     @Override
     public boolean isWritable() {
         Peer peer = connection.peer();
@@ -378,7 +388,7 @@ final class ClientConsumer implements DeliveryTarget {
         frames.delivery(connection.peer(), fields, message);
     }
 
-    /** As {@link ConsumerReport} has it, without what there is not. */
+    /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */
     private String describeClient() {
         StringBuilder text = new StringBuilder("address=").append(connection.address());
         String[] others = {

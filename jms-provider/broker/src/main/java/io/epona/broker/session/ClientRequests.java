@@ -36,7 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Decodes what an introduced client says, and has it done. */
+/** Decodes the frames of a client that has completed the handshake, and calls the session logic. Event loop only. */
 public final class ClientRequests {
     private final Answers answers;
     private final ConsumerRequests consumerRequests;
@@ -67,7 +67,7 @@ public final class ClientRequests {
     private final LongArrayList deliveryIds = new LongArrayList();
     private final Prefetch prefetch = new Prefetch();
 
-    /** @param others who deal with frames that this does not know */
+    /** @param others the handlers for frames that this class does not decode */
     public ClientRequests(
             ConsumerRequests consumerRequests,
             Browsing browsing,
@@ -127,7 +127,7 @@ public final class ClientRequests {
             case LoadDecoder.TEMPLATE_ID -> load(connection, load.wrap(buffer, body, blockLength, version));
             case ResumeCompleteDecoder.TEMPLATE_ID -> connection.finishResume();
             case HeartbeatDecoder.TEMPLATE_ID -> {
-                // A heartbeat says only that the client lives.
+                // Receiving the heartbeat is all that matters.
             }
             default -> {
                 for (RequestHandler other : others) {
@@ -189,7 +189,9 @@ public final class ClientRequests {
         session.acknowledger().acknowledge(frame.sequence(), ranges);
     }
 
-    /** The first ones that the ranges are of, null in place of those that are gone. */
+    /**
+     * Returns the consumers of the first ranges, for CPU cache prefetching; null for a consumer that no longer exists.
+     */
     private QueueConsumer[] consumers(ClientSession session) {
         QueueConsumer[] consumers = new QueueConsumer[Math.min(ranges.size(), Prefetch.LIMIT)];
         for (int i = 0; i < consumers.length; i++) {
@@ -271,7 +273,7 @@ public final class ClientRequests {
         }
     }
 
-    /** One frame must be able to refuse all deliveries that a consumer says it holds. */
+    /** A single response frame must be able to reject all deliveries that the request claims. */
     private static void checkHeldCount(int count) {
         if (count > Protocol.MAX_GROUP_COUNT) {
             throw new ViolationException(
@@ -300,7 +302,7 @@ public final class ClientRequests {
         answers.done(connection, frame.request());
     }
 
-    /** Messages that the application has not seen, and that another one may see first. */
+    /** Requeues prefetched messages that never reached the application, so that another consumer can have them. */
     private static void giveBack(Connection connection, GiveBackDecoder frame) {
         ClientConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {

@@ -110,7 +110,7 @@ final class ClientSession implements BranchMember {
         association = newAssociation;
     }
 
-    /** Which of the connection's sockets opened it last. */
+    /** Returns the connection generation in which the session was last opened. */
     int generation() {
         return generation;
     }
@@ -119,7 +119,7 @@ final class ClientSession implements BranchMember {
         return consumers;
     }
 
-    /** Opens it, or opens it anew on a new socket: the client says again what was not confirmed. */
+    /** Opens the session, or reopens it after a resume. The client then resends everything unconfirmed. */
     void open(long request, int newGeneration, long patienceMs) {
         generation = newGeneration;
         transaction.clear();
@@ -130,14 +130,14 @@ final class ClientSession implements BranchMember {
         long granted = credit.begin();
         long lastSequence = producers.lastSequence(producerId);
         Map<Long, ErrorCode> rejected = Map.copyOf(producers.rejections(producerId));
-        // The answer promises that the last sequence is durable, so it waits until it is.
+        // The response promises that the last sequence is durable, so it must wait for that.
         afterDurable(peer -> {
             frames.sessionOpened(peer, request, number, lastSequence, granted, rejected);
             answeredGeneration = newGeneration;
         });
     }
 
-    /** Whether the client has been told on its present socket that it is open. */
+    /** Whether the open has been confirmed to the client on its current socket. */
     boolean isAnswered() {
         return answeredGeneration == generation;
     }
@@ -167,7 +167,7 @@ final class ClientSession implements BranchMember {
         acknowledger.recover(delivered);
     }
 
-    /** Gives everything back. The client may still come back to it, as long as the producer is known. */
+    /** Releases the session's resources. The client can still resume it while its producer is retained. */
     void release() {
         producers.abandon(producerId, branches.store().nowMs());
         transaction.clear();
@@ -176,7 +176,7 @@ final class ClientSession implements BranchMember {
         held.clear();
     }
 
-    /** The client will not come back to it: its sequences need not be known any longer. */
+    /** Discards the producer's sequences, because the client will not resume this session. */
     void forgetProducer() {
         if (producers.forget(producerId)) {
             effects.producerForgotten(producerId);

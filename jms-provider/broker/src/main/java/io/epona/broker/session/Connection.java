@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A connection of a client, over all the sockets that carry it one after the other. Between two sockets it is detached,
- * and keeps its sessions, its consumers and the messages that these hold.
+ * The broker's side of a JMS connection, which outlives the successive sockets that carry it. Between two sockets the
+ * connection is detached, and keeps its sessions, its consumers and their unacknowledged messages. Event loop only.
  */
 public final class Connection {
     private final Service service;
@@ -42,7 +42,7 @@ public final class Connection {
     private Peer peer;
     private Caller caller = Caller.NONE;
 
-    /** @param number higher than those of all connections before */
+    /** @param number higher than that of every earlier connection */
     Connection(Service service, Population population, int number, User user, ConnectionId id, String clientId) {
         this.service = service;
         this.destinations = service.state().destinations();
@@ -60,22 +60,25 @@ public final class Connection {
         return population;
     }
 
-    /** Rejects something that ends with this connection if it exceeds the heap budget and its reserve. */
+    /**
+     * Charges an object that lives as long as this connection to the heap budget, and rejects it if it exceeds the
+     * reserve.
+     */
     void admit(long bytes) throws RefusedException {
         population.admit(user(), peer(), bytes);
     }
 
-    /** Null for none. */
+    /** Returns null for an anonymous client. */
     User user() {
         return permissions.user();
     }
 
-    /** Empty for none. */
+    /** Returns the empty string for an anonymous client. */
     String userName() {
         return user() == null ? "" : user().name();
     }
 
-    /** Tells it from others in the order in which they were made. */
+    /** Returns a number that is unique and increases in creation order. */
     int number() {
         return number;
     }
@@ -84,12 +87,12 @@ public final class Connection {
         return sinceMs;
     }
 
-    /** Where its client is, or was last. */
+    /** Returns the client's current or last remote address. */
     String address() {
         return caller.address();
     }
 
-    /** What its client calls it, for administrators. */
+    /** Returns the name that the client gave the connection, for administrators. */
     String ownName() {
         return caller.name();
     }
@@ -106,16 +109,16 @@ public final class Connection {
         return attachments;
     }
 
-    /** What its client may do. */
+    /** Returns the client's permissions. */
     public Permissions permissions() {
         return permissions;
     }
 
     /**
-     * Users or their rights have changed. Consumers that its client may not have any more are closed, and what they hold goes
-     * back.
+     * Applies a change of users or permissions. Consumers that are no longer permitted are closed, and their messages
+     * requeued.
      *
-     * @return why the client has to connect again; null if it need not
+     * @return why the client must reconnect; null if it need not
      */
     String onUsersChanged(Users users) {
         User former = permissions.user();
@@ -134,7 +137,7 @@ public final class Connection {
         return former == null || now.hasPasswordOf(former) ? null : "password was changed: user=" + now.name();
     }
 
-    /** Who sends what comes by this connection. */
+    /** Returns the identity of the sender of this connection's messages. */
     Sender sender() {
         return sender;
     }
@@ -143,27 +146,30 @@ public final class Connection {
         return sender.id();
     }
 
-    /** The JMS client id, empty for none. */
+    /** Returns the JMS client id; empty if there is none. */
     String clientId() {
         return sender.clientId();
     }
 
-    /** For logs. */
+    /** Returns the name used in log lines. */
     String name() {
         return sender.name();
     }
 
-    /** The client's socket, null while detached. */
+    /** Returns the client's socket; null while detached. */
     public Peer peer() {
         return peer;
     }
 
-    /** When its client's process last sent something, by {@link System#nanoTime}; 0 if the client is lost. */
+    /** Returns when data was last read from the client, by {@link System#nanoTime}; 0 while detached. */
     long lastReadNs() {
         return peer == null ? 0 : peer.lastReadNs();
     }
 
-    /** How many sockets the client has had: sessions and consumers with a lower number it has yet to open again. */
+    /**
+     * Returns how many sockets the connection has had. The client has yet to reopen sessions and consumers of a lower
+     * generation.
+     */
     public int generation() {
         return generation;
     }
@@ -178,7 +184,7 @@ public final class Connection {
         peer = null;
     }
 
-    /** Writes to the client's socket, if there is one. */
+    /** Writes to the client's socket; does nothing while detached. */
     public void tell(Consumer<Peer> words) {
         if (peer != null) {
             words.accept(peer);
@@ -198,7 +204,7 @@ public final class Connection {
         return session;
     }
 
-    /** @param patienceMs see {@link HeldWork#begin} */
+    /** @param patienceMs the send timeout, see {@link HeldWork#begin} */
     void openSession(long request, int number, long producerId, long patienceMs) throws RefusedException {
         ClientSession session = sessions.get(number);
         if (session == null) {
@@ -234,8 +240,8 @@ public final class Connection {
     }
 
     /**
-     * The client has opened again all that it still has. The sessions and consumers that it left out are closed, and
-     * queues keep nothing more for it that it held before a restart of the broker.
+     * Completes a resume. Closes the sessions and consumers that the client has not reopened, and ends its message
+     * reservations from before a broker restart.
      */
     void finishResume() {
         consumers.finishResume();
@@ -248,9 +254,10 @@ public final class Connection {
     }
 
     /**
-     * Closes all sessions, which returns all messages that the connection holds.
+     * Closes all sessions, which requeues all unacknowledged messages.
      *
-     * @param isOrderly whether the client has said goodbye. If not, it may still come back, so its producers stay known
+     * @param isOrderly whether the client closed the connection itself. If not, it may still resume, so its producers
+     *     are retained
      */
     void end(boolean isOrderly) {
         peer = null;
@@ -263,7 +270,7 @@ public final class Connection {
         }
     }
 
-    /** The temporary destinations that it has made. */
+    /** Returns the temporary destinations that this connection created. */
     Set<Temporary> temporaries() {
         return temporaries;
     }

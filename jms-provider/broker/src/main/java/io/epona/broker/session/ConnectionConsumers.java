@@ -32,17 +32,17 @@ final class ConnectionConsumers {
         return consumers.size();
     }
 
-    /** In no particular order. */
+    /** Returns the consumers in no particular order. */
     Collection<ClientConsumer> all() {
         return consumers.values();
     }
 
-    /** The consumer with this number, null if there is none. */
+    /** Returns null if there is no such consumer. */
     ClientConsumer find(int number) {
         return consumers.get(number);
     }
 
-    /** Whether it has an open consumer at a durable queue. */
+    /** Whether the connection has an open consumer of the given durable queue. */
     boolean isConsuming(MessageQueue queue) {
         return consumersByQueue.get(queue.number()) > 0;
     }
@@ -62,9 +62,10 @@ final class ConnectionConsumers {
     }
 
     /**
-     * The consumer with this number, made if need be, for deliveries that another one of the connection has.
+     * Returns the consumer that receives deliveries loaded from another consumer of this connection, creating it if
+     * needed.
      *
-     * @return null if there is no such session, as when it was closed meanwhile, or there are too many consumers
+     * @return null if the session does not exist (it may have been closed meanwhile) or the consumer limit is reached
      */
     ClientConsumer findOrAddLoaded(int sessionNumber, int number, ClientConsumer source) {
         ClientSession session = connection.findSession(sessionNumber);
@@ -98,15 +99,15 @@ final class ConnectionConsumers {
     }
 
     /**
-     * Closes a consumer and returns the messages that it holds, since the client is gone or has not opened it again.
+     * Closes a consumer and requeues its unacknowledged messages, because the client is gone or has not reopened it.
      *
-     * @param reason why the messages come back. A client that ends in good order has said before which ones its
-     *     application has seen
+     * @param reason why the messages are requeued. A client that closes gracefully has already reported which of them
+     *     reached the application
      */
     void closeAndRequeue(ClientConsumer consumer, Returns.Reason reason) {
-        // A closed consumer holds only messages that the application has seen, unless they were loaded:
-        // 1. The client asks to have messages loaded. 2. Its socket is lost before the answer comes. 3. It does not
-        // know that their consumer exists, so it does not open that again, and has shown none of them.
+        // A closed consumer holds only messages that reached the application, unless they were loaded: 1. The client
+        // requests a load. 2. Its socket is lost before the response arrives. 3. The client does not know that the
+        // loaded consumer exists, so it does not reopen it, and has delivered none of its messages.
         boolean isSeen = consumer.isClosed() && !consumer.isLoaded() && reason == Returns.Reason.UNSEEN;
         close(consumer, Long.MAX_VALUE);
         consumer.putBack(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? Returns.Reason.DELIVERED : reason);
@@ -115,9 +116,10 @@ final class ConnectionConsumers {
     }
 
     /**
-     * Closes all consumers of some queues, which are deleted or forbidden, and returns what they have in flight.
+     * Closes all consumers of the matching queues, which were deleted or are no longer permitted, and requeues their
+     * unacknowledged messages.
      *
-     * @return whether the client believes one of them to be open
+     * @return whether the client believes any of these consumers to be open
      */
     boolean dropAll(Predicate<MessageQueue> isMeant) {
         boolean wasOpen = false;
@@ -134,8 +136,8 @@ final class ConnectionConsumers {
     }
 
     /**
-     * Forgets a consumer that is closed and has settled everything. This may happen within a group of records, so the
-     * journal hears of it later, by {@link QueueAttachments#recordDetachments}.
+     * Removes a consumer if it is closed and fully settled. This may happen within a group of records, so the
+     * detachment is journaled later, by {@link QueueAttachments#recordDetachments}.
      */
     void dropIfSpent(ClientConsumer consumer) {
         if (consumer.isSpent()) {
@@ -150,7 +152,7 @@ final class ConnectionConsumers {
         }
     }
 
-    /** Returns the messages of a queue that its consumers, which are closed, have yet to settle. */
+    /** Requeues the messages that the closed consumers of a queue have not settled. */
     void putBackAllOf(MessageQueue queue) {
         for (ClientConsumer consumer : consumers.values()) {
             if (consumer.queue() == queue) {
@@ -159,7 +161,7 @@ final class ConnectionConsumers {
         }
     }
 
-    /** The socket takes data again: consumers that could not be served line up at their queues. */
+    /** Makes the consumers eligible for dispatch again, now that the socket is writable. */
     void onWritable() {
         for (ClientConsumer consumer : consumers.values()) {
             consumer.lineUp();

@@ -5,7 +5,7 @@ import io.epona.broker.report.Report;
 import io.epona.broker.report.Sheet;
 import java.util.List;
 
-/** Tells of connections, in the order in which they were made. */
+/** Reports the connections, in creation order. */
 public final class ConnectionReport implements Report {
     private static final List<String> COLUMNS = List.of(
             "connection",

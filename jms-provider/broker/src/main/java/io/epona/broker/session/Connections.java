@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All connections, attached or detached. */
+/** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
 public final class Connections implements Recorded {
     private static final Logger LOGGER = LoggerFactory.getLogger(Connections.class);
 
-    /** What the log says of a consumer, roughly. */
+    /** The approximate size of a consumer's attachment record. */
     private static final int RECORD_LENGTH = 48;
 
     private final Service service;
@@ -71,12 +71,14 @@ public final class Connections implements Recorded {
         return slowest;
     }
 
-    /** What came of a client's introduction. */
+    /** The connection that a handshake created or resumed. */
     record Admission(Connection connection, boolean isResumed) {}
 
     /**
-     * @param user null for none
-     * @param name what the client calls it
+     * Creates or resumes a connection.
+     *
+     * @param user null for an anonymous client
+     * @param name the name that the client gave the connection
      */
     Admission admit(Peer peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
             throws RefusedException {
@@ -120,7 +122,7 @@ public final class Connections implements Recorded {
         }
     }
 
-    /** A client id is free if its connection has lost its client: the same application has been started again. */
+    /** A detached connection gives up its client id: the same application has presumably been restarted. */
     private void freeClientId(String clientId) throws RefusedException {
         Connection holder = byClientId.get(clientId);
         if (holder != null) {
@@ -146,7 +148,9 @@ public final class Connections implements Recorded {
         }
     }
 
-    /** The socket is gone and the client did not say goodbye: keep what it holds for a while. */
+    /**
+     * Handles a socket that closed without a disconnect. The connection keeps its messages for the resume grace period.
+     */
     void detach(Connection connection, Peer peer) {
         if (connection.peer() != peer) {
             return;
@@ -164,7 +168,7 @@ public final class Connections implements Recorded {
         }
     }
 
-    /** Ends a connection; what it held goes back. */
+    /** Closes a connection and requeues its unacknowledged messages. */
     void end(Connection connection, boolean isOrderly) {
         takeOver(connection);
         connection.end(isOrderly);
@@ -174,18 +178,18 @@ public final class Connections implements Recorded {
         byClientId.remove(connection.clientId(), connection);
     }
 
-    /** Those from a number on, in the order in which they were made. */
+    /** Returns the connections from the given number on, in creation order. */
     Collection<Connection> from(int number) {
         return byNumber.tailMap(number, true).values();
     }
 
     /**
-     * Ends a connection for good, whatever its client wants. What it held goes back.
+     * Closes a connection permanently at an administrator's request, and requeues its unacknowledged messages.
      *
-     * @param id as reports have it
+     * @param id the connection id as reports show it
      */
     public void close(String id) throws RefusedException {
-        // As a UUID, transactions show it with dashes.
+        // Transaction listings show the id as a UUID, with dashes.
         String plain = id.replace("-", "");
         Connection connection = byId.values().stream()
                 .filter(each -> each.id().toString().replace("-", "").equalsIgnoreCase(plain))
@@ -201,7 +205,7 @@ public final class Connections implements Recorded {
         end(connection, false);
     }
 
-    /** Counts them against the heap budget, with their sessions and consumers. */
+    /** Adds the connections, sessions and consumers to a heap census. */
     public void count(HeapBudget.Tally tally) {
         for (Connection connection : byId.values()) {
             tally.addClient(HeapSizes.CONNECTION
@@ -217,38 +221,43 @@ public final class Connections implements Recorded {
         return loop.socketUsage();
     }
 
-    /** How many there are. */
+    /** Returns the number of connections, including detached ones. */
     public int count() {
         return byId.size();
     }
 
-    /** How many of them have lost their clients, who may still come back. */
+    /** Returns the number of detached connections that may still resume. */
     public int lostCount() {
         return graceTimers.size();
     }
 
-    /** Of all connections. */
+    /** Returns the number of sessions of all connections. */
     public int sessionCount() {
         return population.sessions();
     }
 
-    /** Of all connections, closed ones included that have something left to acknowledge. */
+    /** Returns the number of consumers of all connections, including closed ones with unacknowledged messages. */
     public int consumerCount() {
         return population.consumers();
     }
 
-    /** How many requests have failed with an exception that {@link Containment} caught, since the broker started. */
+    /**
+     * Returns how many requests have failed with an exception that {@link Containment} caught, since the broker
+     * started.
+     */
     public long failedRequestCount() {
         return population.failedRequests();
     }
 
-    /** Whether the journal says that a connection may hold messages of a queue, and that is so. */
+    /** Whether the connection exists and the journal records that it may hold messages of the queue. */
     public boolean isAttached(ConnectionId id, MessageQueue queue) {
         Connection connection = byId.get(id);
         return connection != null && connection.attachments().isAttached(queue);
     }
 
-    /** A queue is deleted. Clients with consumers of it connect again, and hear then whether they can have them. */
+    /**
+     * Closes the consumers of a deleted queue. Their clients reconnect, and then learn whether they can reopen them.
+     */
     public void dropConsumers(MessageQueue queue) {
         for (Connection connection : List.copyOf(byId.values())) {
             if (connection.consumers().dropAll(each -> each == queue)) {
@@ -261,8 +270,9 @@ public final class Connections implements Recorded {
     }
 
     /**
-     * Users or their rights have changed. Who is concerned is disconnected: the client connects again by itself, and hears
-     * then what it may not have any more; or it cannot, since its user is gone or has another password.
+     * Applies a change of users or permissions by disconnecting the affected clients. Such a client reconnects
+     * automatically and then learns what is no longer permitted, or fails to log in if its user was removed or its
+     * password changed.
      */
     public void onUsersChanged() {
         for (Connection connection : List.copyOf(byId.values())) {
@@ -276,7 +286,7 @@ public final class Connections implements Recorded {
         }
     }
 
-    /** Which queues they may hold messages of. */
+    /** Returns the writers of each connection's queue attachments. */
     @Override
     public List<Consumer<EffectWriter>> statements() {
         List<Consumer<EffectWriter>> statements = new ArrayList<>();
@@ -295,7 +305,7 @@ public final class Connections implements Recorded {
         return (long) RECORD_LENGTH * population.consumers();
     }
 
-    /** Says goodbye to all, as the broker ends. */
+    /** Disconnects all clients at broker shutdown. */
     public void closeAll(ErrorCode code, String reason) {
         for (Connection connection : byId.values()) {
             connection.tell(peer -> {
@@ -305,7 +315,7 @@ public final class Connections implements Recorded {
         }
     }
 
-    /** Adds what sessions and consumers hold, and compares their totals. */
+    /** Adds the references held by sessions and consumers to the audit, and verifies their totals. */
     public void audit(StateAudit audit) {
         long sessionCount = 0;
         long consumerCount = 0;

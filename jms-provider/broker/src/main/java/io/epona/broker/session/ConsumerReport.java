@@ -12,7 +12,7 @@ import io.epona.protocol.ErrorCode;
 import java.util.Comparator;
 import java.util.List;
 
-/** Tells of consumers: those of a destination or all, or of all that are slow. */
+/** Reports all consumers or only the slow ones, optionally for one destination. */
 public final class ConsumerReport implements Report {
     private static final List<String> COLUMNS = List.of(
             "destination",
@@ -30,10 +30,10 @@ public final class ConsumerReport implements Report {
             "slow",
             "name");
 
-    /** Consumers and connections that one sheet looks at. */
+    /** The maximum number of consumers and connections examined for one page. */
     private static final int LOOK_LIMIT = 1_000;
 
-    /** A place is the number of a connection in front of that of a consumer, which has so many bits. */
+    /** A cursor is a connection number followed by a consumer number of this many bits. */
     private static final int CONSUMER_BITS = 32;
 
     private static final long LAST_CONSUMER = (1L << CONSUMER_BITS) - 1;
@@ -42,7 +42,7 @@ public final class ConsumerReport implements Report {
     private final Connections connections;
     private final boolean isOfSlow;
 
-    /** @param isOfSlow whether it is only to tell of consumers that are slow */
+    /** @param isOfSlow whether to report only slow consumers */
     public ConsumerReport(BrokerState state, Connections connections, boolean isOfSlow) {
         this.state = state;
         this.connections = connections;
@@ -86,7 +86,7 @@ public final class ConsumerReport implements Report {
         }
     }
 
-    /** Refuses what would look like a destination without consumers. */
+    /** Rejects an unknown destination, which would otherwise look like one without consumers. */
     private void checkDestination(String about) throws RefusedException {
         if (about.isEmpty()) {
             return;
@@ -130,7 +130,7 @@ public final class ConsumerReport implements Report {
                 connection.ownName());
     }
 
-    /** Those with higher numbers than one, in their order; -1 for all. */
+    /** Returns the consumers numbered above the given one, in ascending order; all of them for -1. */
     private static List<ClientConsumer> consumersBehind(Connection connection, long consumer) {
         return connection.consumers().all().stream()
                 .filter(each -> Integer.toUnsignedLong(each.number()) > consumer)

@@ -27,7 +27,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
-/** Opens consumers, anew or resumed, and deletes durable subscriptions. */
+/** Opens and resumes consumers, and deletes durable subscriptions. Event loop only. */
 public final class ConsumerRequests {
     private static final long MAX_DELIVERY_ID = Long.MAX_VALUE / 2;
 
@@ -38,7 +38,7 @@ public final class ConsumerRequests {
     private final Answers answers;
     private final VolatileSubscriptions volatileSubscriptions;
 
-    /** @param pace that of producers, which follows new subscriptions */
+    /** @param pace the backpressure with which new non-durable subscriptions register */
     public ConsumerRequests(
             BrokerState state,
             Deliveries deliveries,
@@ -55,25 +55,25 @@ public final class ConsumerRequests {
     }
 
     /**
-     * What kind of consumer; of a queue's, only the first says anything.
+     * The kind of consumer. The subscription flags apply only to topics.
      *
-     * @param from where a subscription begins that is made for it: see {@link Beginning#position}
+     * @param from the start position if a subscription is created, see {@link Beginning#position}
      */
     record Kind(boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, long from) {}
 
     /**
-     * How a consumer deals with what it gets.
+     * The options that affect dispatch to a consumer.
      *
-     * @param priority those with a higher one get messages first
-     * @param loads whether several sessions work on it
-     * @param saysWhenStarved whether it says when its application waits for more before it settles what it has
+     * @param priority consumers with a higher priority receive messages first
+     * @param loads whether its deliveries are loaded into several sessions
+     * @param saysWhenStarved whether the client reports when its application waits for more messages before settling
      */
     record Manner(int priority, boolean loads, boolean saysWhenStarved) {}
 
     /**
-     * What a client asks for.
+     * A request to open a consumer.
      *
-     * @param heldMore how many deliveries it names in further frames
+     * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
      */
     record OpenRequest(
             long request,
@@ -91,7 +91,7 @@ public final class ConsumerRequests {
     /**
      * Opens a consumer.
      *
-     * @param held pairs of delivery id and message number that a resuming client has
+     * @param held pairs of delivery id and message number that a resuming client claims
      */
     void open(Connection connection, OpenRequest request, LongArrayList held) throws RefusedException {
         ClientSession session = connection.session(request.session());
@@ -111,7 +111,7 @@ public final class ConsumerRequests {
         consumer.reopen(nextDeliveryId);
         consumer.setPriority(request.manner().priority());
         consumer.treatGroups(request.manner().loads(), request.manner().saysWhenStarved());
-        // A connection that the broker gave up, or that did not come back in time after a restart, is awaited no more.
+        // The reservation has ended if the broker abandoned the connection, or if it resumed too late after a restart.
         boolean hasHoldEnded = known == null
                 && request.isResumed()
                 && consumer.isSharing()
@@ -132,14 +132,14 @@ public final class ConsumerRequests {
     }
 
     /**
-     * A resuming client names more of what it holds.
+     * Processes a further frame of deliveries that a resuming client claims.
      *
      * @param held as in {@link #open}
      */
     void holdMore(Connection connection, int number, LongArrayList held) {
         ClientConsumer consumer = connection.consumers().find(number);
         if (consumer == null) {
-            // It was refused, or its queue is deleted, which the client has been told.
+            // The open was rejected or the queue was deleted, and the client has been notified.
             return;
         } else if (consumer.generation() != connection.generation()
                 || consumer.holding().left() == 0) {
@@ -168,8 +168,8 @@ public final class ConsumerRequests {
     }
 
     /**
-     * Messages flow once it is durable that this connection may hold some: after a crash they are kept for it. A client that
-     * opens an empty queue need not wait for that.
+     * Delivery starts once the connection's attachment to the queue is durable, so that its messages are reserved for
+     * it after a crash. For an empty queue the response itself need not wait.
      */
     private void answer(Connection connection, ClientConsumer consumer, LongArrayList refused) {
         int generation = consumer.generation();
@@ -185,7 +185,7 @@ public final class ConsumerRequests {
             return;
         }
         consumer.session().afterDurable(peer -> {
-            // On another socket the client opens it again.
+            // After a resume the client reopens the consumer.
             if (connection.generation() == generation) {
                 tellOpened(peer, consumer, refused);
                 consumer.activate();
@@ -199,15 +199,15 @@ public final class ConsumerRequests {
     }
 
     /**
-     * Answers when the client has got what there is for a consumer at this time.
+     * Responds once the messages now available to a consumer have been delivered.
      *
-     * @param endsCredit whether it gets nothing more then
+     * @param endsCredit whether to revoke the consumer's remaining credit afterwards
      */
     void look(Connection connection, long request, int number, boolean endsCredit) {
         ClientConsumer consumer = connection.consumers().find(number);
         int generation = connection.generation();
         Runnable answer = () -> {
-            // On another socket the client asks again.
+            // After a resume the client resends the request.
             if (connection.generation() == generation) {
                 answers.done(connection, request);
             }
@@ -217,7 +217,7 @@ public final class ConsumerRequests {
         } else if (consumer.isActive()) {
             look(consumer, endsCredit, answer);
         } else {
-            // It becomes active once what was written before this is durable.
+            // The consumer becomes active once everything appended so far is durable.
             answers.whenDurable(() -> look(consumer, endsCredit, answer));
         }
     }
@@ -238,7 +238,10 @@ public final class ConsumerRequests {
         return connection.consumers().add(session, request.consumer(), source, request.isResumed());
     }
 
-    /** Charges a consumer to the heap budget before anything is made for it. One of a topic may get a subscription of its own. */
+    /**
+     * Charges a consumer to the heap budget before anything is allocated. A topic consumer may need its own
+     * subscription.
+     */
     private static void admitConsumer(Connection connection, boolean isOfTopic, String selector)
             throws RefusedException {
         if (connection.consumers().count() >= CoreSettings.MAX_PER_CONNECTION) {
@@ -342,8 +345,8 @@ public final class ConsumerRequests {
 
     private static void checkFree(Connection connection, OpenRequest request, DurableSubscription known)
             throws RefusedException {
-        // A resuming client opens again what it had closed but not settled, too, so there may be two of its own for a
-        // moment.
+        // A resuming client also reopens closed consumers with unsettled messages, so it may briefly have two on one
+        // subscription.
         boolean isOwn = request.isResumed() && connection.consumers().isConsuming(known.queue());
         if (!isOwn && known.queue().consumerCount() > 0) {
             throw new RefusedException(
@@ -352,7 +355,7 @@ public final class ConsumerRequests {
         }
     }
 
-    /** Deletes a durable subscription of either kind. */
+    /** Deletes a durable subscription, shared or unshared. */
     void unsubscribe(Connection connection, String name) throws RefusedException {
         SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
         DurableSubscription known = state.destinations().subscription(key);
@@ -363,7 +366,7 @@ public final class ConsumerRequests {
         delete(known);
     }
 
-    /** A subscription is for those who may receive from its topic, whoever has made it. */
+    /** Any user who may receive from the topic may use the subscription, whoever created it. */
     private static void requireReceive(Connection connection, DurableSubscription subscription)
             throws RefusedException {
         connection
@@ -371,7 +374,7 @@ public final class ConsumerRequests {
                 .require(Right.RECEIVE, Scope.topic(subscription.terms().topic().name()));
     }
 
-    /** A message that is in flight could not be settled any more if its subscription were gone. */
+    /** An in-flight message could not be settled once its subscription is deleted. */
     private void delete(DurableSubscription subscription) throws RefusedException {
         if (!subscription.queue().isIdle()) {
             throw new RefusedException(
@@ -383,7 +386,7 @@ public final class ConsumerRequests {
         state.destinations().deleteSubscription(subscription);
     }
 
-    /** Only what is shared can do without a client id. */
+    /** Only a shared subscription may lack a client id. */
     private static SubscriptionKey key(Connection connection, OpenRequest request) throws RefusedException {
         if (connection.clientId().isEmpty() && !request.kind().isShared()) {
             throw new RefusedException(

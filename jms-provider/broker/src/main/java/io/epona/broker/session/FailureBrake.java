@@ -5,8 +5,8 @@ import java.util.Map;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Slows down who guesses passwords: the more often an address has failed of late, the later it hears that it has failed
- * again. Event loop only.
+ * Slows down password guessing: the more often an address has failed recently, the longer the broker delays the next
+ * rejection. Event loop only.
  */
 public final class FailureBrake {
     private static final int ADDRESS_LIMIT = 1024;
@@ -24,9 +24,9 @@ public final class FailureBrake {
     private record Failures(int count, long lastMs) {}
 
     /**
-     * An attempt has failed.
+     * Records a failed login.
      *
-     * @return after how long to say so
+     * @return the delay before the rejection, in milliseconds
      */
     long onFailure(String address) {
         long nowMs = clock.time();
@@ -39,7 +39,6 @@ public final class FailureBrake {
         return count == 1 ? 0 : FIRST_DELAY_MS << Math.min(MAX_DOUBLINGS, count - 2);
     }
 
-    /** An attempt has succeeded. */
     void onSuccess(String address) {
         byAddress.remove(address);
     }

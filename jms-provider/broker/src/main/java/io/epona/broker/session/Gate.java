@@ -8,7 +8,10 @@ import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Where clients come in, and what each of them finds behind it. Event loop only. */
+/**
+ * Accepts client sockets, limits those still in the handshake, and gives each handler the shared collaborators. Event
+ * loop only.
+ */
 public final class Gate {
     private final Service service;
     private final Connections connections;
@@ -36,17 +39,19 @@ public final class Gate {
         return requests;
     }
 
-    /** Who sees the frames of clients before they are taken in; null as long as that is of no use. */
+    /**
+     * Returns the CPU cache prefetcher for incoming frames; null while there are too few destinations for it to help.
+     */
     Outlook outlook() {
         return nextSends.isUseful() ? nextSends : null;
     }
 
-    /** Tells this run of the broker from others. */
+    /** Returns a random id that distinguishes this run of the broker from others. */
     long runId() {
         return runId;
     }
 
-    /** A client has connected. Its frames go to the handler. */
+    /** Accepts a socket and returns the handler for its frames. */
     public PeerHandler accept(Peer peer) {
         if (halfOpen.size() >= CoreSettings.MAX_HALF_OPEN) {
             halfOpen.iterator()
@@ -60,7 +65,7 @@ public final class Gate {
         return handler;
     }
 
-    /** A client is no longer one of those who have not introduced themselves. */
+    /** Stops counting a socket as half-open, because its handshake completed or it closed. */
     void onIntroduced(PeerHandler handler) {
         halfOpen.remove(handler);
     }

@@ -4,7 +4,7 @@ import io.epona.broker.destination.Intake;
 import io.epona.broker.transaction.Range;
 import java.util.List;
 
-/** The end of a transaction that waits until what was sent in it can be taken in. */
+/** A commit that waits until the transaction's destinations accept messages. */
 record HeldCommit(LocalTransactionCommitter committer, long sequence, long sendCount, List<Range> ranges) implements HeldWork.Step {
     @Override
     public Intake attempt() {
@@ -18,6 +18,6 @@ record HeldCommit(LocalTransactionCommitter committer, long sequence, long sendC
 
     @Override
     public void drop() {
-        // The transaction itself ends with the session, or begins anew.
+        // The session clears the transaction when it closes or reopens.
     }
 }

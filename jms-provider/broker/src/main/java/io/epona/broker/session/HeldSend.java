@@ -6,7 +6,7 @@ import io.epona.broker.store.MessageMemory;
 import io.epona.broker.store.StateAudit;
 import io.epona.buffer.NioBuffer;
 
-/** A message that waits to be taken in; meanwhile it is in memory. */
+/** A send that waits until its destination accepts messages. The message is kept in memory meanwhile. */
 record HeldSend(SendPipeline pipeline, MessageMemory memory, long sequence, boolean isTransacted, long slot)
         implements HeldWork.Step {
     static HeldSend of(

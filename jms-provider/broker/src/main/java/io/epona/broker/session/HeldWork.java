@@ -8,18 +8,18 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the client of a session has sent and has to wait, because the destination of the first of it is full or paused. It is done
- * in its order as soon as that is possible; what has waited for too long is refused. Event loop only.
+ * The sends and commits of one session that are blocked because the destination of the first is full or paused. They
+ * are retried in order as soon as possible, and rejected after the send timeout. Event loop only.
  */
 final class HeldWork {
-    /** So long clients wait that do not say how long. */
+    /** The send timeout for clients that do not specify one. */
     private static final int USUAL_PATIENCE_MS = 20_000;
 
     private final BrokerLoop loop;
     private final Queue<Held> line = new ArrayDeque<>(1);
     private final Runnable attempt = this::onOpen;
     private long patienceMs;
-    /** What the first one waits for. */
+    /** The intake that the first operation waits for. */
     private Intake closed;
 
     private BrokerLoop.Timer timer;
@@ -28,24 +28,24 @@ final class HeldWork {
         this.loop = loop;
     }
 
-    /** A message or the end of a transaction. */
+    /** A blocked send or commit. */
     interface Step {
-        /** Tries to send or commit; what stands in the way, null if it is done. */
+        /** Tries to send or commit. Returns the intake that still blocks the operation, or null if it is done. */
         Intake attempt();
 
-        /** It has waited for too long. */
+        /** Rejects the operation because it has timed out. */
         void refuse(Intake obstacle, long waitedMs);
 
-        /** The client does not want it any more, or says it again. */
+        /** Discards the operation: the client has closed the session or will resend it. */
         void drop();
 
-        /** Adds the references that it holds, if any. */
+        /** Adds the operation's message references, if any, to the audit. */
         default void audit(StateAudit audit) {}
     }
 
     private record Held(Step step, long sinceNs) {}
 
-    /** @param newPatienceMs how long the client wants to wait; 0 for no limit, negative if it does not say so */
+    /** @param newPatienceMs the client's send timeout; 0 for none, negative for the default */
     void begin(long newPatienceMs) {
         clear();
         patienceMs = newPatienceMs < 0 ? USUAL_PATIENCE_MS : newPatienceMs;
@@ -55,7 +55,7 @@ final class HeldWork {
         return line.isEmpty();
     }
 
-    /** @param obstacle what it waits for, if it is the first one */
+    /** @param obstacle the intake that blocks the operation; ignored unless the queue is empty */
     void add(Step step, Intake obstacle) {
         line.add(new Held(step, loop.nanoTime()));
         if (line.size() == 1) {
@@ -75,7 +75,7 @@ final class HeldWork {
         return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - line.element().sinceNs());
     }
 
-    /** The destination takes messages again, or has taken others in the meantime. */
+    /** Called when the destination accepts messages again. Other producers may have refilled it meanwhile. */
     private void onOpen() {
         closed = null;
         proceed();
@@ -93,7 +93,7 @@ final class HeldWork {
         }
     }
 
-    /** There is no memory to wait any longer: rejects, in order, all that cannot be done now. */
+    /** Rejects, in order, every operation that cannot proceed now. Called when there is no memory to queue more. */
     void giveUpAll() {
         while (!line.isEmpty()) {
             giveUp();

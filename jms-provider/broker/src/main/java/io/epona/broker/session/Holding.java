@@ -4,9 +4,9 @@ import io.epona.broker.agent.ViolationException;
 import io.epona.protocol.ErrorCode;
 
 /**
- * What a client says that it holds of a consumer when it opens it again: deliveries in order of their ids, in one frame or
- * in several. What is still in flight stays so, and what the client passes over goes back at once; nothing is gathered here,
- * however much it names.
+ * The unacknowledged deliveries that a client claims when it reopens a consumer, listed in id order in one or more
+ * frames. Claimed deliveries stay in flight, and skipped ones are requeued immediately, so memory use does not depend
+ * on the number of claims.
  */
 final class Holding {
     private final ClientConsumer consumer;
@@ -21,13 +21,13 @@ final class Holding {
     }
 
     /**
-     * The client opens the consumer and begins to name what it holds.
+     * Starts a new list of claims.
      *
-     * @param newRequest is answered when it has named all
-     * @param nextDeliveryId that of the first one that it gets from now on: it can hold none with a higher one
-     * @param count of deliveries
-     * @param isOver whether its messages went back to the queue since it got them, so that others may have them. That stays
-     *     so if the client is lost again before it has heard of it
+     * @param newRequest the request to respond to when the list is complete
+     * @param nextDeliveryId the id of the next delivery; all claimed ids must be lower
+     * @param count the number of deliveries that the client will claim
+     * @param isOver whether the messages were requeued after the client received them, so that others may have them.
+     *     This persists if the connection is lost again before the client has been notified
      */
     void begin(long newRequest, long nextDeliveryId, long count, boolean isOver) {
         request = newRequest;
@@ -41,25 +41,28 @@ final class Holding {
         return request;
     }
 
-    /** Whether its messages went back to the queue since it got them. */
+    /** Whether the messages were requeued after the client received them. */
     boolean hasEnded() {
         return hasEnded;
     }
 
-    /** The client has heard what it still has: from now on, what is gone it has acknowledged. */
+    /**
+     * Notes that the client knows which claims were accepted. From now on, a missing message is one that it
+     * acknowledged.
+     */
     void onHeard() {
         hasEnded = false;
     }
 
-    /** How many deliveries the client has yet to name. */
+    /** Returns how many claims are outstanding. */
     long left() {
         return left;
     }
 
     /**
-     * The client names a delivery.
+     * Processes one claim.
      *
-     * @return false if another consumer has its message, or may have had it
+     * @return false if another consumer has the message, or may have had it
      */
     boolean name(long deliveryId, long messageNumber) {
         if (left == 0) {
@@ -82,7 +85,7 @@ final class Holding {
         return consumer.hold(deliveryId, messageNumber, hasEnded);
     }
 
-    /** The client has named all: what is left it does not hold. */
+    /** Requeues the deliveries after the last claim. */
     void end() {
         consumer.putBackAny(namedTo + 1, Long.MAX_VALUE);
     }

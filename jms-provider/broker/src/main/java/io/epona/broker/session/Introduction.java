@@ -12,7 +12,9 @@ import io.epona.protocol.wire.ProofDecoder;
 import java.util.List;
 import java.util.Objects;
 
-/** Who a client is: what it says and proves on one socket before its {@code Hello}. Event loop only. */
+/**
+ * Authenticates the client of one socket before its {@code Hello}, by SCRAM or by client certificate. Event loop only.
+ */
 final class Introduction {
     private static final String IN_VM = "vm://";
 
@@ -20,7 +22,7 @@ final class Introduction {
     private final OutgoingFrames frames;
     private final Peer peer;
     private ScramServer exchange;
-    /** The user whose proof was asked for, as it was then; null if there was none. */
+    /** The user as configured when the challenge was sent; null if there was no such user. */
     private User asked;
 
     private boolean isProven;
@@ -31,7 +33,7 @@ final class Introduction {
         this.peer = peer;
     }
 
-    /** The client says who it is; it is asked for a proof. Users who do not exist are asked like those who do. */
+    /** Responds to the SCRAM client-first message with a challenge. Unknown users are challenged like existing ones. */
     void onAuthenticate(AuthenticateDecoder frame) {
         checkSpeech(frame.magic(), frame.protocolVersion());
         if (exchange != null) {
@@ -54,17 +56,17 @@ final class Introduction {
         }
     }
 
-    /** Who the client says it is, whether it is or not; null if it has not said so. */
+    /** Returns the user name that the client claims, verified or not; null if it has sent none. */
     String claimedUser() {
         return exchange == null ? null : exchange.user();
     }
 
-    /** What came of a proof. */
+    /** The result of verifying a SCRAM proof. */
     sealed interface Verdict {
-        /** The client is who it says. */
+        /** The client is authenticated. */
         record Accepted() implements Verdict {}
 
-        /** It is not, and hears so after a while. */
+        /** Authentication failed; the client is notified after the delay. */
         record Rejected(long delayMs, String reason) implements Verdict {}
     }
 
@@ -79,7 +81,7 @@ final class Introduction {
             throw malformed(e);
         }
         if (signature == null || access.users().user(exchange.user()) == null) {
-            // Who is in this process guesses no passwords, and the HTTP port has a brake of its own.
+            // In-process clients do not guess passwords, and the HTTP port has its own backoff.
             long delayMs =
                     peer.remoteAddress().startsWith(IN_VM) ? 0 : access.brake().onFailure(address());
             return new Verdict.Rejected(delayMs, "user or password wrong: user=" + exchange.user());
@@ -90,7 +92,9 @@ final class Introduction {
         return new Verdict.Accepted();
     }
 
-    /** The user at the time of {@code Hello}; null for none, if that is allowed. */
+    /**
+     * Returns the authenticated user at the time of {@code Hello}; null for an anonymous client, if that is allowed.
+     */
     User user() {
         if (exchange != null && !isProven) {
             throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "Hello before the proof");
@@ -98,7 +102,7 @@ final class Introduction {
         return exchange == null ? namedUser() : provenUser();
     }
 
-    /** Users may have been read again since the proof. */
+    /** The users may have been reloaded since the proof was verified. */
     private User provenUser() {
         User now = access.users().user(exchange.user());
         if (now == null || !now.hasPasswordOf(asked)) {
@@ -108,7 +112,7 @@ final class Introduction {
         return now;
     }
 
-    /** The first user whom the client's certificate names. */
+    /** Returns the first user that the client's certificate names. */
     private User namedUser() {
         List<String> names = peer.names();
         User named = names.stream()
@@ -125,7 +129,7 @@ final class Introduction {
         return named;
     }
 
-    /** What the first frame of a client must say. */
+    /** Validates the magic number and protocol version of a client's first frame. */
     static void checkSpeech(long magic, int version) {
         if (magic != Integer.toUnsignedLong(Protocol.MAGIC)) {
             throw new ViolationException(ErrorCode.NOT_EPONA, "wrong magic: magic=" + Long.toHexString(magic));
@@ -137,7 +141,7 @@ final class Introduction {
         }
     }
 
-    /** Without the port, which differs from socket to socket. */
+    /** Returns the remote address without the port, which differs between sockets. */
     private String address() {
         String address = peer.remoteAddress();
         int colon = address.lastIndexOf(':');

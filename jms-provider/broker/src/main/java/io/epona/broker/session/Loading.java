@@ -5,8 +5,8 @@ import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
- * Moves deliveries from a consumer to another session of the same connection, which settles them from then on: what a
- * connection consumer does for the sessions of a server.
+ * Moves deliveries from a consumer to another session of the same connection, which then settles them. This is how a
+ * JMS {@code ConnectionConsumer} loads messages into server sessions.
  */
 final class Loading {
     private final Answers answers;
@@ -25,7 +25,8 @@ final class Loading {
             answers.refuse(connection, request, ErrorCode.CLOSED, what);
             return;
         }
-        // A client that did not hear the answer asks again, and has been told that what was moved is not its any more.
+        // A client that missed the response resends the request, and already knows that it lost the deliveries moved
+        // the first time.
         loaded.putBack(Long.MIN_VALUE, Long.MAX_VALUE, Returns.Reason.UNSEEN);
         loaded.reopen(1);
         for (int i = 0; i < deliveryIds.size(); i++) {

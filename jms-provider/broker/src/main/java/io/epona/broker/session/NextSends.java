@@ -9,9 +9,13 @@ import io.epona.protocol.wire.SendDecoder;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
-/** Has fetched what the next messages of a client will need, if there are very many queues to which they may go. */
+/**
+ * Prefetches the destinations of a client's upcoming sends into the CPU cache. Useful only with very many destinations.
+ */
 final class NextSends implements Outlook {
-    /** Where a frame says how long the name of its message's destination is, if both are of the present version. */
+    /**
+     * The offset of the destination name's length in a send frame, if frame and message use the current schema version.
+     */
     private static final int NAME_LENGTH_AT = Protocol.HEADER_LENGTH
             + SendDecoder.BLOCK_LENGTH
             + SendDecoder.messageHeaderLength()
@@ -36,7 +40,7 @@ final class NextSends implements Outlook {
                 buffer.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN);
         if (template == SendDecoder.TEMPLATE_ID && length > NAME_AT) {
             int nameLength = Short.toUnsignedInt(buffer.getShort(offset + NAME_LENGTH_AT, ByteOrder.LITTLE_ENDIAN));
-            // Another version may have something else there: then something is fetched that nobody needs.
+            // Another schema version may have other data there, which only wastes a prefetch.
             if (nameLength <= length - NAME_AT) {
                 targets.expect(buffer, offset + NAME_AT, nameLength);
             }

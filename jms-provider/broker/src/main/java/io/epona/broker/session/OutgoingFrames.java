@@ -29,7 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes what the broker says. */
+/** Encodes the frames that the broker sends to clients. */
 public final class OutgoingFrames {
     private static final int HEADER = Protocol.HEADER_LENGTH;
     private static final int MAX_TEXT_LENGTH = 1024;
@@ -48,7 +48,7 @@ public final class OutgoingFrames {
     private final BrowseAnsweredEncoder browseAnswered = new BrowseAnsweredEncoder();
     private final AcknowledgeConfirmedEncoder acknowledgeConfirmed = new AcknowledgeConfirmedEncoder();
 
-    /** What a welcome says. */
+    /** The fields of a {@code Welcome} frame. */
     record WelcomeFields(
             int protocolVersion,
             boolean isResumed,
@@ -73,7 +73,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + welcome.encodedLength());
     }
 
-    /** Asks for the proof of a password. */
+    /** Sends the SCRAM challenge. */
     void challenge(Peer peer, String serverFirst) {
         byte[] text = serverFirst.getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = peer.begin(
@@ -83,7 +83,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + challenge.encodedLength());
     }
 
-    /** Proves to a client that has proved who it is that the broker knows it. */
+    /** Sends the SCRAM server signature, which authenticates the broker to the client. */
     void authenticated(Peer peer, String serverFinal) {
         byte[] text = serverFinal.getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = peer.begin(HEADER
@@ -96,7 +96,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + authenticated.encodedLength());
     }
 
-    /** An orderly end has no code. */
+    /** @param code null for a graceful close */
     void disconnect(Peer peer, ErrorCode code, String reason) {
         byte[] text = text(reason);
         MutableDirectBuffer buffer = peer.begin(
@@ -179,7 +179,10 @@ public final class OutgoingFrames {
         peer.end(HEADER + producerCredit.encodedLength());
     }
 
-    /** @param hasHoldEnded whether what the client held went back to the queue, so that others may have had it */
+    /**
+     * @param hasHoldEnded whether the client's unacknowledged messages were requeued, so that others may have received
+     *     them
+     */
     void consumerOpened(Peer peer, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
         int groupLength = ConsumerOpenedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * ConsumerOpenedEncoder.RefusedEncoder.sbeBlockLength();
@@ -196,7 +199,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + consumerOpened.encodedLength());
     }
 
-    /** Others have some of what a client has just named; it names more. */
+    /** Rejects some of the deliveries that a resuming client has just claimed, while more claims are to follow. */
     void heldRefused(Peer peer, long consumer, LongArrayList refused) {
         int groupLength = HeldRefusedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * HeldRefusedEncoder.RefusedEncoder.sbeBlockLength();
@@ -210,7 +213,7 @@ public final class OutgoingFrames {
     }
 
     /**
-     * What a delivery says besides the message.
+     * The fields of a {@code Delivery} frame other than the message.
      *
      * @param group see {@link EntryGroup}
      */
@@ -220,8 +223,8 @@ public final class OutgoingFrames {
     void delivery(Peer peer, DeliveryFields fields, MessageReader message) {
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + DeliveryEncoder.BLOCK_LENGTH + DeliveryEncoder.messageHeaderLength() + message.length());
-        // New ones each time: in those that live for long, the buffer of each other peer would be work for the garbage
-        // collector.
+        // Allocate the encoders each time: storing each peer's buffer in a long-lived one would make work for the
+        // garbage collector.
         DeliveryEncoder delivery =
                 new DeliveryEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
         delivery.consumer(fields.consumer())
@@ -238,7 +241,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + delivery.encodedLength());
     }
 
-    /** The message at which a walk stands. */
+    /** Sends the iterator's current message to a browser. */
     void browsed(Peer peer, BrowseRequest request, QueueWalk walk, MessageReader message) {
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength() + message.length());
@@ -253,7 +256,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + browsed.encodedLength());
     }
 
-    /** Where a walk has come to. */
+    /** Ends a browse response with the cursor for the next request. */
     void browseAnswered(Peer peer, BrowseRequest request, QueueWalk walk, long lastMessage) {
         MutableDirectBuffer buffer = peer.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
         browseAnswered

@@ -11,25 +11,27 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows producers of non-persistent messages down to what the subscribers of their topics take: while much waits for one of
- * these, a producer gets no credit. Nobody waits for a subscriber that takes nothing, or far less than others, nor for one that
- * acknowledges in transactions, whose batches look like a backlog. Durable subscriptions are there to keep a backlog. Event
- * loop only.
+ * Slows producers of non-persistent messages to the rate of their topic's subscribers, by withholding credit while a
+ * subscriber has a backlog. Event loop only.
+ *
+ * <p>Producers do not wait for a subscriber that consumes nothing or far less than the others, nor for one that
+ * acknowledges in transactions, whose batches look like a backlog. Durable subscriptions are exempt too: their purpose
+ * is to keep a backlog.
  */
 public final class Pace {
-    /** How long it is counted what a subscriber takes. */
+    /** The interval over which a subscriber's rate is measured. */
     private static final long SPAN_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** For a subscriber there may wait this part of what it takes in a span: that is 50 ms. */
+    /** A subscriber's allowed backlog is its consumption per interval divided by this, that is 50 ms of messages. */
     private static final int SPAN_PARTS = 5;
 
-    /** So much may wait in any case, or the way to a subscriber far away would never be full. */
+    /** The minimum allowed backlog; with less, a high-latency link to a subscriber would never be saturated. */
     private static final long MIN_WAITING = 100;
 
-    /** Who takes less than this part of what the quickest takes is on its own. */
+    /** A subscriber that is this many times slower than the fastest does not hold producers back. */
     private static final int FAR_LESS = 4;
 
-    /** A producer that has not been too quick for so long gets its whole window again. */
+    /** A producer that has not been limited for this long gets its full window back. */
     private static final long CAUTION_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerLoop loop;
@@ -37,20 +39,20 @@ public final class Pace {
     private final Map<Producer, Hold> held = new LinkedHashMap<>();
     private boolean isArmed;
 
-    /** Who sends. */
+    /** A producer whose credit can be limited. */
     interface Producer {
-        /** Lets it have no more credit than this, from the next grant on. */
+        /** Limits the credit window, from the next grant on. */
         void limit(long bytes, long nowNs);
 
-        /** Lets it have the usual credit again if that has not been limited since a time. */
+        /** Restores the full window unless it has been limited since the given time. */
         void endCaution(long sinceNs);
 
         void grantCredit();
     }
 
-    /** Who takes what is sent. */
+    /** A subscriber whose rate is measured. */
     interface Subscriber {
-        /** How many messages it took in the last span that is over, without transactions. */
+        /** Returns how many messages it acknowledged outside transactions in the last completed interval. */
         long takes(long nowNs, long spanNs);
     }
 
@@ -59,12 +61,12 @@ public final class Pace {
     }
 
     /**
-     * Why a producer gets no credit.
+     * The reason why a producer gets no credit.
      *
-     * @param length of its last message
-     * @param queue of the subscriber that is behind
-     * @param enough how many messages may wait for that one
-     * @param untilNs when it has to be found out again whether the subscriber is at work
+     * @param length the size of its last message
+     * @param queue the queue of the lagging subscriber
+     * @param enough that subscriber's allowed backlog, in messages
+     * @param untilNs when to check again whether the subscriber is still consuming
      */
     private record Hold(Target target, int length, MessageQueue queue, long enough, long untilNs) {
         boolean isCertain(long nowNs) {
@@ -80,7 +82,7 @@ public final class Pace {
         subscribers.remove(queue);
     }
 
-    /** Whether a producer has to wait for subscribers; it gets credit when they have caught up. */
+    /** Whether a producer must wait for subscribers. If so, it is granted credit when they have caught up. */
     boolean mustWait(Producer producer, Target target, int length) {
         long nowNs = loop.nanoTime();
         Hold hold = find(target, length, nowNs, 1);
@@ -114,7 +116,7 @@ public final class Pace {
         return null;
     }
 
-    /** The duty cycle ends: lets those go on whose subscribers have caught up. */
+    /** Grants credit to the producers whose subscribers have caught up. Called in each duty cycle. */
     public void release() {
         if (held.isEmpty()) {
             return;
@@ -139,7 +141,7 @@ public final class Pace {
         arm();
     }
 
-    /** Nobody may be there any more who acknowledges anything and so begins a duty cycle. */
+    /** Schedules a duty cycle, since there may be no more acknowledgements to trigger one. */
     private void arm() {
         if (!isArmed && !held.isEmpty()) {
             isArmed = true;

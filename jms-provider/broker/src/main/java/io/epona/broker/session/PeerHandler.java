@@ -26,7 +26,9 @@ import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One socket of a client, from its acceptance to its end: the introduction, the heartbeats, and what is malformed. */
+/**
+ * Handles one client socket from accept to close: the handshake, heartbeats and protocol violations. Event loop only.
+ */
 public final class PeerHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerHandler.class);
     private static final int MIN_HEARTBEAT_MS = 100;
@@ -98,14 +100,14 @@ public final class PeerHandler {
         state = next;
     }
 
-    /** Who sees its next frames before they are taken in; null for nobody. */
+    /** Returns the CPU cache prefetcher for upcoming frames; null for none. */
     public Outlook outlook() {
         return state == State.OPEN ? gate.outlook() : null;
     }
 
     /**
-     * Takes in a frame. Whatever is wrong with it ends this client's socket and nothing else. Any exception that escapes must stop
-     * the broker; see {@link Containment}.
+     * Processes a frame. An invalid frame closes only this client's socket. Any exception that escapes must stop the
+     * broker; see {@link Containment}.
      */
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         if (state == State.CLOSED || state == State.REJECTED) {
@@ -131,9 +133,7 @@ public final class PeerHandler {
         }
     }
 
-    /**
-     * After half a group of records, the next record would seem to complete it: the broker must start again instead.
-     */
+    /** Stops the broker if a group of records is half written, because the next record would appear to complete it. */
     private void checkGroups(RuntimeException cause) {
         if (effects.isGroupOpen()) {
             throw new IllegalStateException("group of effects has no end", cause);
@@ -178,7 +178,7 @@ public final class PeerHandler {
 
     private void judge(Introduction.Verdict verdict) {
         if (verdict instanceof Introduction.Verdict.Rejected rejected) {
-            // The client may be gone before it hears of it.
+            // Audit now: the client may disconnect before the delayed rejection.
             noteRefusal(rejected.reason());
             become(State.REJECTED);
             timer.cancel();
@@ -248,7 +248,7 @@ public final class PeerHandler {
         }
     }
 
-    /** Something was sent, so that no heartbeat is needed for a while. */
+    /** Notes that a frame was sent, which makes the next heartbeat unnecessary. */
     public void onSent() {
         hasSent = true;
     }
@@ -257,7 +257,7 @@ public final class PeerHandler {
         Audit.note("login refused", introduction.claimedUser(), peer.remoteAddress(), "reason", reason);
     }
 
-    /** Tells the client what is wrong with it, and closes its socket. */
+    /** Sends the error to the client and closes its socket. */
     public void fail(ErrorCode code, String reason) {
         if (state != State.CLOSED) {
             if (state == State.HALF_OPEN && LOGIN_REFUSALS.contains(code)) {
@@ -274,14 +274,14 @@ public final class PeerHandler {
         }
     }
 
-    /** The client takes data again. */
+    /** Resumes deliveries when the socket is writable again. */
     public void onWritable() {
         if (state == State.OPEN && connection.peer() == peer) {
             connection.consumers().onWritable();
         }
     }
 
-    /** The socket is gone. */
+    /** Detaches the connection when the socket has closed. */
     public void onClosed() {
         if (state != State.CLOSED) {
             boolean wasOpen = state == State.OPEN;

@@ -17,9 +17,9 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What a client may do. Event loop only. */
+/** Checks the permissions of one connection's user, and audits denials. Event loop only. */
 public final class Permissions implements Requester, Viewer {
-    /** How many queues, and how many topics, are remembered to which it may send. */
+    /** The maximum size of each cache. */
     private static final int MEMORY_LIMIT = 1_000;
 
     private final Access access;
@@ -29,10 +29,10 @@ public final class Permissions implements Requester, Viewer {
     private final Set<String> sendQueues = new HashSet<>();
     private final Set<String> sendTopics = new HashSet<>();
 
-    /** What it was refused, which is written down once. */
+    /** The denials already audited, so that each is logged once. */
     private final Set<String> refusals = new HashSet<>();
 
-    /** @param user null for none */
+    /** @param user null for an anonymous client */
     Permissions(Access access, HeapBudget heap, User user, Supplier<String> address) {
         this.access = access;
         this.heap = heap;
@@ -40,15 +40,15 @@ public final class Permissions implements Requester, Viewer {
         this.user = user;
     }
 
-    /** Null for none. */
+    /** Returns null for an anonymous client. */
     User user() {
         return user;
     }
 
     /**
-     * Users or their rights have changed, and what was remembered of them.
+     * Applies reloaded users and permissions, and clears the caches.
      *
-     * @return whether the client may still send wherever it did
+     * @return whether the client may still send to every destination that it has used
      */
     boolean change(User newUser) {
         user = newUser;
@@ -60,28 +60,28 @@ public final class Permissions implements Requester, Viewer {
         return mayStillSend;
     }
 
-    /** Where a right to take from a queue holds. */
+    /** Returns the scope of the permission that consuming from a queue requires. */
     static Scope scopeOf(MessageQueue queue) {
         String destination = queue.fullName().destination();
         return queue.fullName().isTopic() ? Scope.topic(destination) : Scope.queue(destination);
     }
 
-    /** Writes down what the client has done; see {@link Audit#note}. */
+    /** Writes an action of this client to the audit log; see {@link Audit#note}. */
     public void note(String event, Object... details) {
         Audit.note(event, user == null ? null : user.name(), address.get(), details);
     }
 
-    /** For logs and errors. */
+    /** Returns the user name for logs and errors. */
     String who() {
         return user == null ? "nobody" : user.name();
     }
 
-    /** Whether it may do something. */
+    /** Whether the client has the permission. */
     public boolean has(Right right, Scope scope) {
         return access.users().decide(user, right, scope).isAllowed();
     }
 
-    /** Whether it may see all that there is to see of the broker. */
+    /** Whether the client may read all reports and metrics. */
     public boolean isMonitor() {
         return access.users().isMonitor(user);
     }
@@ -93,7 +93,7 @@ public final class Permissions implements Requester, Viewer {
 
     @Override
     public boolean mayReadMessages(Scope destination) {
-        // Everybody has rights on a temporary destination, but only its owner reads from it.
+        // Every user has permissions on a temporary destination, but only its owner may read from it.
         return has(Right.ADMINISTER, destination)
                 || isMonitor() && !destination.isTemporary() && has(readRight(destination), destination);
     }

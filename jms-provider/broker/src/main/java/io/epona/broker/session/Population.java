@@ -11,9 +11,12 @@ import io.epona.protocol.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** What all connections have together. Event loop only. */
+/** The totals and the heap admission shared by all connections. Event loop only. */
 final class Population {
-    /** Many may ask at the same time, and all connections have to be looked at. */
+    /**
+     * How long the slowest consumer is cached: finding it scans all connections, and many rejections may need it at
+     * once.
+     */
     private static final long KNOWN_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Function<MessageQueue, String> finder;
@@ -31,7 +34,7 @@ final class Population {
         this.heap = heap;
     }
 
-    /** Who may use the last reserves of the budgets. The HTTP port connects from within the process. */
+    /** Whether the client may use the last reserves of the budgets. The HTTP port connects from within the process. */
     static boolean isAdministrator(User user, Peer peer) {
         return user != null && user.has(User.ADMIN) || peer.remoteAddress().startsWith("vm://");
     }
@@ -47,7 +50,7 @@ final class Population {
         }
     }
 
-    /** Likewise anything that ends with a connection. */
+    /** Rejects a connection-scoped object that exceeds the heap budget and its reserve. */
     void admit(User user, Peer peer, long bytes) throws RefusedException {
         heap.charge(use(user, peer), bytes);
     }
@@ -76,7 +79,10 @@ final class Population {
         return consumers;
     }
 
-    /** For errors: which consumer of a queue has not acknowledged anything for the longest time; empty for null. */
+    /**
+     * Describes, for error messages, the queue's consumer that has gone longest without acknowledging; empty for a null
+     * queue.
+     */
     String slowestAt(MessageQueue queue) {
         if (queue == null) {
             return "";

@@ -8,7 +8,10 @@ import io.epona.broker.destination.Target;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
-/** How much the client of a session may send: it gets credit back for what the broker has dealt with. Event loop only. */
+/**
+ * Credit-based flow control for the sends of one session, in bytes. Credit is returned as the broker processes
+ * messages. Event loop only.
+ */
 final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     private final OutgoingFrames frames;
     private final Throttle throttle;
@@ -18,14 +21,14 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     private final long fullWindow;
     private long credit;
     private long toReturn;
-    /** How much the client may have now: less than the broker has room for while it is too quick for others. */
+    /** The current window. It is below the full window while topic backpressure limits the producer. */
     private long window;
 
     private long limitedNs;
-    /** Credit for messages that went to a destination beyond its limits: it comes back when there is room. */
+    /** Credit for messages sent to a destination that is over its limits; returned when the destination has room. */
     private long heldBack;
 
-    /** @param client writes to its socket, if there is one */
+    /** @param client writes to the client's socket, if there is one */
     ProducerCredit(Service service, int session, Consumer<Consumer<Peer>> client) {
         this.frames = service.frames();
         this.throttle = service.throttle();
@@ -35,7 +38,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         this.fullWindow = service.settings().limits().producerWindow();
     }
 
-    /** The client begins anew; returns its credit. */
+    /** Resets the window when the session opens, and returns the initial credit. */
     long begin() {
         release();
         credit = fullWindow;
@@ -45,7 +48,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         return credit;
     }
 
-    /** A message has come. */
+    /** Charges an incoming message. */
     void use(int bytes) {
         if (credit <= 0) {
             throw new ViolationException(ErrorCode.CREDIT_EXCEEDED, "send without credit: session=" + session);
@@ -53,7 +56,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         credit -= bytes;
     }
 
-    /** A message is dealt with. */
+    /** Returns the credit of a processed message. */
     void giveBack(long bytes) {
         toReturn += bytes;
         if (isDue() && !throttle.mustWait(this)) {
@@ -62,9 +65,9 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     }
 
     /**
-     * A message is dealt with whose sender goes on without waiting.
+     * Returns the credit of a processed message whose sender does not wait for a confirmation.
      *
-     * @param target null if it went nowhere
+     * @param target null if the message has no destination
      */
     void giveBack(int bytes, Target target) {
         Intake intake = target == null ? null : target.intake();
@@ -91,7 +94,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         return toReturn - fullWindow + window >= window / 4;
     }
 
-    /** Whether the subscribers of the topic that it has sent to do not keep up. */
+    /** Whether the subscribers of the target topic are lagging. */
     private boolean mustFollow(Target target, int length) {
         return target != null && !target.isQueue() && pace.mustWait(this, target, length);
     }
@@ -109,7 +112,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         }
     }
 
-    /** Lets the client send as much more as the broker has dealt with, as far as its window allows. */
+    /** Grants the client the returned credit, as far as the window allows. */
     @Override
     public void grantCredit() {
         long bytes = toReturn - fullWindow + window;
@@ -120,7 +123,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
         }
     }
 
-    /** Nobody waits for more. */
+    /** Stops waiting for credit. */
     void release() {
         throttle.forget(this);
         pace.forget(this);

@@ -83,7 +83,7 @@ final class QueueAttachments {
         isGivenUp = !isOrderly;
     }
 
-    /** Whether the journal says that it may hold messages of a queue. */
+    /** Whether the journal records that the connection may hold messages of the queue. */
     boolean isAttached(MessageQueue queue) {
         return attachedQueues.containsKey(queue.number());
     }
@@ -95,14 +95,14 @@ final class QueueAttachments {
         attachedQueues.put(queue, isNew ? effects.lastPosition() : 0);
     }
 
-    /** Writes to a checkpoint of which queues it may hold messages. */
+    /** Writes all attachments to a checkpoint. */
     void recordAttachments(EffectWriter checkpoint) {
         attachedQueues.forEachLong((queue, position) -> checkpoint.consumersAttached(id, (int) queue));
     }
 
     /**
-     * Writes again of which queues it may hold messages, where the log says that only before a position: this part is
-     * dropped next.
+     * Rewrites the attachments that were recorded before the given position, because compaction drops that part of the
+     * log next.
      */
     void recordAttachmentsAgain(long position) {
         attachedQueues.replaceAll((queue, recordedAt) -> {
@@ -115,9 +115,9 @@ final class QueueAttachments {
     }
 
     /**
-     * Notes in the journal of which queues it holds no messages any more. Clients wait for these records only if this
-     * connection was given up: they get what it held once it is durable that it was. Must not be called within a group
-     * of records.
+     * Journals the detachment from each queue of which the connection no longer holds messages. The records are urgent
+     * only if the broker abandoned the connection: other consumers get its messages once that fact is durable. Must not
+     * be called within a group of records.
      */
     void recordDetachments() {
         assert !effects.isGroupOpen();

@@ -3,13 +3,13 @@ package io.epona.broker.session;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
-/** Deals with what clients say of one subject. */
+/** Handles one family of client requests. */
 public interface RequestHandler {
     /**
-     * Deals with a frame.
+     * Handles a frame.
      *
-     * @param header of the frame, which begins at the offset
-     * @return false if the frame is about something else
+     * @param header the header of the frame, which starts at the offset
+     * @return false if the frame belongs to another handler
      */
     boolean handle(Connection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset);
 }

@@ -10,11 +10,11 @@ import io.epona.broker.transaction.Branches;
 import io.epona.broker.transaction.TransactionSpace;
 
 /**
- * What the connections and sessions of clients are made of, upon the broker's state.
+ * The broker-wide collaborators from which connections and sessions are constructed.
  *
- * @param access whom it serves
- * @param pace how quick producers may be
- * @param space where transactions keep what they send
+ * @param access the current users and permissions
+ * @param pace the backpressure from topic subscribers on producers
+ * @param space the storage for the sends of open transactions
  */
 public record Service(
         CoreSettings settings,

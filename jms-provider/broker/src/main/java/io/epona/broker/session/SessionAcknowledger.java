@@ -31,7 +31,10 @@ final class SessionAcknowledger {
         this.deliveries = service.deliveries();
     }
 
-    /** Removes deliveries. Without any, the client asks to be told when what it has acknowledged is durable. */
+    /**
+     * Removes the acknowledged messages. An empty collection requests a confirmation once all earlier acknowledgements
+     * are durable.
+     */
     void acknowledge(long sequence, Collection<Range> ranges) {
         boolean isAwaited = ranges.isEmpty();
         try (EffectTerms terms = effects.patient(!isAwaited)) {
@@ -65,7 +68,7 @@ final class SessionAcknowledger {
         connectionConsumers.dropIfSpent(consumer);
     }
 
-    /** Hands messages that it has in flight over to a branch. */
+    /** Moves unacknowledged deliveries to an XA branch. */
     void take(Range range, BranchWork work) {
         ClientConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
@@ -75,7 +78,7 @@ final class SessionAcknowledger {
         }
     }
 
-    /** Returns messages that the application has seen. */
+    /** Requeues messages that were delivered to the application. */
     void giveBack(Range range) {
         ClientConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
@@ -87,7 +90,7 @@ final class SessionAcknowledger {
     /**
      * Requeues all unacknowledged deliveries.
      *
-     * @param delivered for each consumer, up to which delivery the application has seen messages
+     * @param delivered for each consumer, the last delivery that reached the application
      */
     void recover(Iterable<Range> delivered) {
         for (Range range : delivered) {
@@ -97,7 +100,7 @@ final class SessionAcknowledger {
             }
         }
         for (ClientConsumer consumer : consumers.values().toArray(new ClientConsumer[0])) {
-            // What a closed consumer still has in flight, the application has seen.
+            // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
             consumer.putBack(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? Returns.Reason.DELIVERED : Returns.Reason.UNSEEN);
             consumer.clearCredit();

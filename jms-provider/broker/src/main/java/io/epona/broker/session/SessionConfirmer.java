@@ -55,7 +55,9 @@ final class SessionConfirmer implements Confirmations.Listener {
         confirmations.addAcknowledge(position, this, sequence);
     }
 
-    /** @param position behind which it is told, 0 for at once */
+    /**
+     * @param position the confirmation is sent once the journal is durable beyond it; 0 if there is nothing to wait for
+     */
     void confirm(long position, long sequence, int creditBytes) {
         unconfirmedCount++;
         confirmations.addSend(position, this, sequence, creditBytes, connection.lastReadNs());
@@ -67,15 +69,19 @@ final class SessionConfirmer implements Confirmations.Listener {
     }
 
     /**
-     * Refuses a sequence without a word in the journal, which has no room for many of them; the word follows before the
-     * producer's next effect.
+     * Rejects a sequence immediately, without a journal record: a full journal has no room for many of them. The record
+     * is written before the producer's next effect.
      */
     void refuseForNow(long sequence, ErrorCode code, String text) {
         producers.refuse(producerId, sequence, code);
         connection.tell(peer -> frames.sendRejected(peer, number, sequence, code, text));
     }
 
-    /** Notes that a sequence was dealt with, by effects behind a position if there were any. */
+    /**
+     * Marks a sequence as processed.
+     *
+     * @param before the journal position before the sequence's effects, if it had any
+     */
     void advance(long sequence, long before) {
         if (effects.lastPosition() == before) {
             producers.advance(producerId, sequence);
@@ -95,7 +101,7 @@ final class SessionConfirmer implements Confirmations.Listener {
         }
     }
 
-    /** Refuses a sequence for good; the refusal is told when it is durable. */
+    /** Journals the rejection of a sequence, and reports it once it is durable. */
     void reject(long sequence, ErrorCode code, String text) {
         recordDeferredRejections();
         effects.sequenceRejected(producerId, sequence, code);

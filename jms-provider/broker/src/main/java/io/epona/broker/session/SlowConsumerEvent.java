@@ -8,7 +8,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timestamp;
 
-/** A consumer keeps others waiting. */
+/** JFR event for a consumer that holds others up. */
 @Name("epona.SlowConsumer")
 @Label("Slow Consumer")
 @Category("Epona")
@@ -32,7 +32,7 @@ final class SlowConsumerEvent extends Event {
     @Timestamp(Timestamp.MILLISECONDS_SINCE_EPOCH)
     private long lastAcknowledged;
 
-    /** Tells of those of a connection that are slow. */
+    /** Emits an event for each slow consumer of the connection. */
     static void tell(Connection connection, long nowMs) {
         for (ClientConsumer consumer : connection.consumers().all()) {
             SlowConsumerEvent event = new SlowConsumerEvent();

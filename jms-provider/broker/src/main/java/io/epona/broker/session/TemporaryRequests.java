@@ -10,7 +10,7 @@ import io.epona.broker.destination.Temporary;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.protocol.ErrorCode;
 
-/** Makes temporary destinations, and ends them. */
+/** Creates and deletes temporary destinations. Event loop only. */
 public final class TemporaryRequests {
     private final Destinations destinations;
     private final Deliveries deliveries;
@@ -52,13 +52,13 @@ public final class TemporaryRequests {
         end(temporary);
     }
 
-    /** The connection has ended, and with it its consumers. */
+    /** Deletes the temporary destinations of a closed connection, whose consumers are already closed. */
     void endAllOf(Connection connection) {
         connection.temporaries().forEach(this::end);
         connection.temporaries().clear();
     }
 
-    /** For those who were to come back after a start it is too late. */
+    /** Deletes the temporary destinations whose owners did not resume within the grace period after a restart. */
     public void endAbandoned() {
         all().endAwait().forEach(this::end);
     }

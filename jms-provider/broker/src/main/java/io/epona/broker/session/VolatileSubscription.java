@@ -8,26 +8,29 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** A subscription without durability: it lives as long as it has an open consumer. */
+/** A non-durable subscription, which exists as long as it has an open consumer. */
 final class VolatileSubscription implements Pace.Subscriber {
     private final Terms terms;
     private final MessageQueue queue;
     private final Deliveries deliveries;
     private final Runnable onEnd;
-    /** Its consumers, with closed ones as long as they have messages in flight. */
+    /** The consumers, including closed ones that still have messages in flight. */
     private final Set<ClientConsumer> members = new LinkedHashSet<>();
 
-    /** Null for one that began when it was opened. */
+    /** Supplies the number of the last historical message; null if the subscription did not start in history. */
     private LongSupplier pastEnd;
 
     private boolean isEnded;
-    /** What its consumers have acknowledged by themselves since a time, and what they did in the span before, see {@link Pace}. */
+    /**
+     * Non-transacted acknowledgements in the current interval, its start, and the count for the previous interval; see
+     * {@link Pace}.
+     */
     private long taken;
 
     private long takenSinceNs;
     private long takenBefore;
 
-    /** @param onEnd runs when it has ended and is no longer part of its topic */
+    /** @param onEnd runs after the subscription has been removed from its topic */
     VolatileSubscription(Terms terms, MessageQueue queue, Deliveries deliveries, Runnable onEnd) {
         this.terms = terms;
         this.queue = queue;
@@ -35,16 +38,16 @@ final class VolatileSubscription implements Pace.Subscriber {
         this.onEnd = onEnd;
     }
 
-    /** Up to a number its messages are of the past; which that is, is known once it has caught up. */
+    /** Marks messages up to a number as historical. That number is known once the subscription has caught up. */
     void beginInThePast(LongSupplier newPastEnd) {
         pastEnd = newPastEnd;
         deliveries.setPatient(queue, true);
     }
 
-    /** Whether a message of it is of the past, and has to be told so. */
+    /** Whether a message is historical and must be marked as replayed. */
     boolean isOfThePast(long number) {
         if (pastEnd != null && number > pastEnd.getAsLong()) {
-            // Messages that come back keep their place, so there may be some of the past still, but not many.
+            // Requeued messages keep their position, so a few historical ones may still follow.
             deliveries.setPatient(queue, false);
             return false;
         }
@@ -63,12 +66,11 @@ final class VolatileSubscription implements Pace.Subscriber {
         members.add(consumer);
     }
 
-    /** A consumer has nothing to do with it any more. */
     void leave(ClientConsumer consumer) {
         members.remove(consumer);
     }
 
-    /** Its consumers have acknowledged messages one by one, not in transactions. */
+    /** Counts messages acknowledged outside transactions. */
     void onTaken(long count) {
         taken += count;
     }
@@ -84,12 +86,12 @@ final class VolatileSubscription implements Pace.Subscriber {
         return takenBefore;
     }
 
-    /** Whether nothing of its queue is there any more. */
+    /** Whether the subscription has ended and its queue is discarded. */
     boolean isEnded() {
         return isEnded;
     }
 
-    /** A consumer takes nothing more; after the last one nobody will. */
+    /** Ends the subscription if the consumer that has just closed was the last. */
     void onClosed() {
         if (queue.consumerCount() == 0) {
             terms.topic().remove(queue);

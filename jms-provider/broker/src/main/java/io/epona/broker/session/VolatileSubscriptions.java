@@ -20,8 +20,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Opens subscriptions without durability. Those that are shared have names of their own: a durable subscription of the same
- * name is another one.
+ * Opens non-durable subscriptions. Shared ones have their own namespace: a durable subscription of the same name is
+ * unrelated.
  */
 final class VolatileSubscriptions {
     private final Destinations destinations;
@@ -38,9 +38,9 @@ final class VolatileSubscriptions {
     }
 
     /**
-     * One for a single consumer of this connection.
+     * Opens an unshared subscription.
      *
-     * @param past where it begins, null for now
+     * @param past the history to start from; null to start now
      */
     VolatileSubscription open(
             Connection connection, Topic topic, Selector selector, boolean isNoLocal, HistoryReader past) {
@@ -51,9 +51,9 @@ final class VolatileSubscriptions {
     }
 
     /**
-     * The one of this name, made if there is none.
+     * Returns the shared subscription of this name, creating it if needed.
      *
-     * @param from where it begins if it is made: see {@link io.epona.protocol.text.Beginning#position}
+     * @param from the start position if it is created, see {@link io.epona.protocol.text.Beginning#position}
      */
     VolatileSubscription share(SubscriptionKey key, Topic topic, Selector selector, long from) throws RefusedException {
         VolatileSubscription known = shared.get(key);
@@ -88,7 +88,7 @@ final class VolatileSubscriptions {
         if (past == null) {
             pace.add(queue, subscription);
         } else {
-            // Nobody waits for one that has a backlog to begin with.
+            // A subscription that starts with a backlog exerts no backpressure.
             subscription.beginInThePast(latecomers.follow(queue, terms, past));
         }
         return subscription;

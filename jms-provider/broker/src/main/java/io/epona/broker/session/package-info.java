@@ -1,4 +1,7 @@
 /**
- * Clients: their connections, sessions and consumers over all sockets that carry them, and what they ask for.
+ * The broker's side of JMS connections, sessions and consumers, and the requests of clients.
+ *
+ * <p>{@code PeerHandler}, {@code ClientRequests} and {@code BranchRequestDecoder} decode the wire protocol and pass
+ * plain values to the session logic. To follow a send, start at {@code SendPipeline}.
  */
 package io.epona.broker.session;

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /**
- * The broker's event loop with the sockets on it. It turns what happens there into calls of the core, and ends every duty
- * cycle. An error that the core does not handle is final: it is told once, and nothing more is done.
+ * The broker's event loop and its sockets. Translates network events into calls on the core, and ends each duty cycle.
+ * An error that the core does not handle is fatal: it is reported once, and all processing stops.
  */
 public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     private static final int STOP_TIMEOUT_S = 10;
@@ -61,7 +61,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     /**
      * Starts the event loop.
      *
-     * @param onFailed is told the error that ended it, on the event loop or the journal's thread
+     * @param onFailed receives the fatal error, on the event loop or the journal's thread
      */
     public BrokerTransport(Budgets budgets, boolean hasTls, Consumer<Throwable> onFailed) {
         this.group = Transports.newServerLoop("epona-broker");
@@ -74,7 +74,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         this.backpressure = new OutboundBackpressure(socketBudgets.outbound(), this);
     }
 
-    /** Has the core served from now on. */
+    /** Starts the core on the event loop. */
     public void start(BrokerCore startedCore) {
         core = startedCore;
         endpoint = new Transports.Endpoint(loop, this::accept, socketBudgets);
@@ -95,7 +95,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     }
 
     /**
-     * Listens for TCP connections with TLS, once at most.
+     * Listens for TLS connections. May be called only once.
      *
      * @return the port, which the system chose if it was 0
      * @throws IOException if the address cannot be used
@@ -130,7 +130,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         return peer;
     }
 
-    /** Runs a step of the core. */
+    /** Runs a step of the core, and treats anything that it throws as fatal. */
     void guard(Runnable step) {
         if (hasFailed) {
             return;
@@ -147,7 +147,6 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         return !hasFailed;
     }
 
-    /** The core cannot go on. */
     void fail(Throwable cause) {
         if (!hasFailed) {
             hasFailed = true;
@@ -163,7 +162,10 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         return isSaturated;
     }
 
-    /** Whether no socket has been read for so long that live clients would seem silent. Short pauses excuse nobody. */
+    /**
+     * Whether reads have been paused for so long that live clients would seem silent. Short pauses do not suspend the
+     * heartbeat timeout.
+     */
     boolean isLongSaturated() {
         return isSaturated && System.nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
     }
@@ -241,7 +243,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
             try {
                 loop.execute(durable);
             } catch (RejectedExecutionException e) {
-                // The loop has ended, and with it all who could be told; what is durable stays so.
+                // The event loop has stopped, so there are no clients left to notify. The data is durable regardless.
                 isDurableScheduled.set(false);
             }
         }
@@ -253,19 +255,19 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         onFailed.accept(cause);
     }
 
-    /** Whether the loop takes up a task in time. Waits, but not on the event loop. */
+    /** Whether the event loop runs a task within the timeout. Blocks; must not be called on the event loop. */
     public boolean responds(long timeoutMs) {
         try {
             return loop.submit(() -> {}).awaitUninterruptibly(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            // The loop has ended.
+            // The event loop has stopped.
             return false;
         }
     }
 
     /**
-     * Ends the connections, then their sockets: an event loop may end with sockets open, and on one that stays a client that
-     * was just told to go opens its next connection, to nobody.
+     * Closes the connections, then their sockets. An event loop can stop with sockets still open, and a client that was
+     * just disconnected would open its next connection on such a socket, where nothing responds.
      */
     private void endAll(ErrorCode code, String reason) {
         List<ClientPeer> last = List.copyOf(peers);
@@ -273,12 +275,15 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
             assert core.audit().isEmpty() : "audit failed: " + core.audit();
         });
         core.stop(code, reason);
-        // The core knows only who has introduced itself.
+        // The core knows only the clients that have completed the handshake.
         last.forEach(ClientPeer::close);
         last.forEach(ClientPeer::closeSocket);
     }
 
-    /** Ends all connections with a reason and stops listening. Waits until that is done, but not on the event loop. */
+    /**
+     * Closes all connections with a reason and stops listening. Blocks until done; must not be called on the event
+     * loop.
+     */
     public void stop(ErrorCode code, String reason) {
         if (vmName != null) {
             Transports.unlistenInVm(vmName, endpoint);

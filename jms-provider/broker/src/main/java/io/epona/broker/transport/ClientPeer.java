@@ -12,7 +12,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** One socket of a client: between the link and the core. */
+/** Adapts one client's frame link to the core's {@link Peer}, and buffers its outgoing frames. */
 final class ClientPeer implements Peer, FrameListener {
     private static final long MAX_BUFFERED = 1024 * 1024;
 
@@ -56,7 +56,7 @@ final class ClientPeer implements Peer, FrameListener {
         }
     }
 
-    /** Lets what was written go. */
+    /** Sends the buffered frames. */
     void flush() {
         isDirty = false;
         if (isClosed) {
@@ -68,7 +68,7 @@ final class ClientPeer implements Peer, FrameListener {
         resume();
     }
 
-    /** Lets deliveries go on if they were held up and can. */
+    /** Resumes deliveries if they were paused and the socket is writable again. */
     void resume() {
         if (isHeldUp && isWritable()) {
             isHeldUp = false;
@@ -103,7 +103,7 @@ final class ClientPeer implements Peer, FrameListener {
         }
     }
 
-    /** Closes the socket, and with it those links that the client would open on it yet. */
+    /** Closes the underlying socket, so that the client cannot open further connections on it. */
     void closeSocket() {
         link.closeWithOthers();
     }
@@ -159,8 +159,8 @@ final class ClientPeer implements Peer, FrameListener {
     }
 
     /**
-     * A client that does not read what it is sent is not read from either, so nothing piles up for it; and nobody is while
-     * too much waits for the disk.
+     * Stops reading from a client that does not read its own input, so that responses cannot pile up, and from all
+     * clients while the journal is saturated.
      */
     void updateReading() {
         if (!isClosed) {

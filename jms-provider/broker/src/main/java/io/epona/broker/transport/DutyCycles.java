@@ -4,9 +4,9 @@ import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends duty cycles, one after the other while there is work. Sockets are read before a cycle that follows another. As a plain
- * task it would run before that, and so would those that follow it: who sends would wait until all that is queued has been
- * handed out. Event loop only.
+ * Schedules duty cycles while there is work, and lets the event loop read the sockets between consecutive cycles. Plain
+ * tasks would all run before the next read, so senders would wait until the whole backlog is delivered. Event loop
+ * only.
  */
 final class DutyCycles {
     private final EventLoop loop;
@@ -15,13 +15,13 @@ final class DutyCycles {
     private boolean isRequested;
     private boolean isEnding;
 
-    /** @param end ends a cycle; does not throw */
+    /** @param end ends a cycle; must not throw */
     DutyCycles(EventLoop loop, Runnable end) {
         this.loop = loop;
         this.end = end;
     }
 
-    /** Has another cycle end soon. */
+    /** Schedules the end of another cycle. */
     void request() {
         if (!isRequested) {
             isRequested = true;
@@ -38,7 +38,7 @@ final class DutyCycles {
         end();
     }
 
-    /** Ends one at once. */
+    /** Ends a cycle immediately. */
     void end() {
         isEnding = true;
         end.run();

@@ -1,5 +1,5 @@
 /**
- * How the core meets the network: the event loop, and the sockets on it. Entry type:
- * {@link io.epona.broker.transport.BrokerTransport}. The only package of the broker that knows Netty.
+ * Connects the core to the network: the event loop and its sockets. Entry type: {@link
+ * io.epona.broker.transport.BrokerTransport}. This is the only broker package that depends on Netty.
  */
 package io.epona.broker.transport;

@@ -14,7 +14,7 @@ public final class AccessAudit {
 
     private AccessAudit() {}
 
-    /** A broker starts with these. The fingerprint shows whether the files were changed while it was down. */
+    /** Logs the users loaded at startup. The fingerprint shows whether the files changed while the broker was down. */
     public static void noteStart(Users users) {
         Audit.note(
                 "loaded",

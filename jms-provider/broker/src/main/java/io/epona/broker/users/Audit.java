@@ -5,15 +5,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes down who did what, for those who have to answer for a broker: to the logger {@code epona.audit}, a line each, with no
- * secret in it. Any thread.
+ * The audit log: one line per security-relevant action, written to the logger {@code epona.audit}. Lines contain no
+ * secrets. Any thread.
  */
 public final class Audit {
-    /** The logger that gets the lines, as information. */
+    /** The name of the logger. Lines have level INFO. */
     public static final String LOGGER_NAME = "epona.audit";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LOGGER_NAME);
-    /** Somebody in this process who asks for others says for whom. */
+    /** Matches the address of an in-process client that acts for a remote one, and captures the remote address. */
     private static final Pattern ON_BEHALF = Pattern.compile("vm://[^/]*/(.+)");
 
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\p{Alnum}._:/@+*#$,-]+");
@@ -23,10 +23,10 @@ public final class Audit {
     /**
      * Writes a line, such as {@code deleted: user=ops from=127.0.0.1:40112 destination=queue://orders messages=5}.
      *
-     * @param event what has happened
-     * @param user null for somebody without one
-     * @param address where the request came from
-     * @param details keys and values by turns
+     * @param event the event name
+     * @param user null for an anonymous client
+     * @param address the origin of the request
+     * @param details alternating keys and values
      */
     public static void note(String event, String user, String address, Object... details) {
         if (!LOGGER.isInfoEnabled()) {
@@ -46,7 +46,7 @@ public final class Audit {
         LOGGER.info("{}", line);
     }
 
-    /** Names may have spaces in them: without quotes one could pass for several pairs. */
+    /** Quotes values where needed: a name with spaces could otherwise pass for several pairs. */
     private static void append(StringBuilder line, Object key, Object value) {
         String text = String.valueOf(value);
         boolean isPlain = NEEDS_NO_QUOTES.matcher(text).matches();

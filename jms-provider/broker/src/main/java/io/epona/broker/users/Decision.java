@@ -1,18 +1,18 @@
 package io.epona.broker.users;
 
 /**
- * Whether somebody may do something.
+ * The result of an authorization check.
  *
- * @param line of the file of rights that says so, 0 if none does
- * @param reason what is on that line; without one, why it is so all the same
+ * @param line the number of the deciding line in the permissions file; 0 if no rule decided
+ * @param reason the text of that rule, or the reason if no rule decided
  */
 public record Decision(boolean isAllowed, int line, String reason) {
-    /** Whether a {@code deny} line says no, as opposed to no line saying yes. */
+    /** Whether a {@code deny} rule matched, as opposed to no rule allowing the action. */
     public boolean isDeniedByRule() {
         return !isAllowed && line != 0;
     }
 
-    /** The line and what is on it, or the reason alone. */
+    /** Returns the line number and rule, or just the reason. */
     public String describe() {
         return line == 0 ? reason : "line=" + line + " rule=\"" + reason + '"';
     }

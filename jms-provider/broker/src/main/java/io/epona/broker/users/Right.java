@@ -4,25 +4,25 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What somebody may do somewhere; see {@link Users#decide}. */
+/** A permission on a destination or on the broker; see {@link Users#decide}. */
 public enum Right {
-    /** To send messages there. */
+    /** Send messages. */
     SEND,
-    /** To consume from it, and to make, use and delete subscriptions to it. */
+    /** Consume messages, and create, use and delete subscriptions. */
     RECEIVE,
-    /** To look at its messages and take none. */
+    /** Read messages without consuming them. */
     BROWSE,
-    /** To create it, by a command or by using it first. */
+    /** Create the destination, by a command or on first use. */
     CREATE,
-    /** To see how much is in it, to set its properties, to purge, move and delete. */
+    /** View statistics, set properties, purge, move and delete. */
     ADMINISTER;
 
-    /** As people write it. */
+    /** Returns the name used in the permissions file. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @throws IllegalArgumentException if there is none of this name */
+    /** @throws IllegalArgumentException if there is no permission of this name */
     public static Right named(String label) {
         return Arrays.stream(values())
                 .filter(right -> right.label().equals(label))

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who may do what, as a file says: a rule a line, of which the first that fits decides; what none fits is not allowed.
- * Immutable, for any thread.
+ * The rules of a permissions file, one per line. The first matching rule decides, and an action that no rule matches is
+ * denied. Immutable and thread-safe.
  *
  * <pre>
  * # allow or deny   roles    rights          destinations
@@ -26,9 +26,9 @@ public final class Rights {
     private static final Decision NO_RULE = new Decision(false, 0, "rule=none");
     private static final String ALL = "all";
     private static final int MIN_WORDS = 4;
-    /** A comma that belongs to no name. */
+    /** Matches a comma that separates destinations, as opposed to one inside a name. */
     private static final String NEXT_DESTINATION = ",(?=queue://|topic://|broker$|$)";
-    /** A name with spaces stands in quotes. */
+    /** A name that contains spaces is quoted. */
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
     private final List<Rule> rules;
@@ -38,9 +38,9 @@ public final class Rights {
     }
 
     /**
-     * Reads a file.
+     * Reads a permissions file.
      *
-     * @throws IllegalArgumentException if a line is not understood, naming file and line
+     * @throws IllegalArgumentException if a line is invalid; the message names the file and line
      */
     public static Rights read(Path file) throws IOException {
         List<Rule> rules = new ArrayList<>();
@@ -84,7 +84,7 @@ public final class Rights {
         return new Rule(line, String.join(" ", text.split("\\s+")), isAllowing, roles, rights, places);
     }
 
-    /** A list with commas may have spaces behind them. */
+    /** Splits a line into words. A comma-separated list may have spaces after its commas. */
     private static List<String> words(String text) {
         List<String> words = new ArrayList<>();
         Matcher matcher = WORD.matcher(text);
@@ -142,7 +142,7 @@ public final class Rights {
         return rules;
     }
 
-    /** @param roles of the user; none for somebody without one */
+    /** @param roles the user's roles; empty for an anonymous client */
     Decision decide(Set<String> roles, Right right, Scope scope) {
         for (Rule rule : rules) {
             if (rule.isAbout(roles, right) && rule.decides(scope)) {
@@ -152,7 +152,7 @@ public final class Rights {
         return NO_RULE;
     }
 
-    /** The rules about roles that are not among these, each with what is wrong with it: it may be a slip of the pen. */
+    /** Describes the rules that name an unknown role, which may be a typo. */
     public List<String> strangers(Set<String> knownRoles) {
         List<String> strangers = new ArrayList<>();
         for (Rule rule : rules) {

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A line of the file of rights: it allows or denies users with one of some roles to do some things at some destinations.
+ * One line of the permissions file: allows or denies permissions on destinations to users with one of the roles.
  *
- * @param text as in the file
- * @param roles with {@link #EVERYBODY} for all, those without a user included
+ * @param text the line as written in the file
+ * @param roles {@link #EVERYBODY} matches all clients, including anonymous ones
  */
 record Rule(int line, String text, boolean isAllowing, Set<String> roles, Set<Right> rights, List<Place> places) {
     static final String EVERYBODY = "*";
 
-    /** Destinations of one kind by a pattern of their names. */
+    /** The destinations of one kind whose names match a pattern. */
     record Place(Scope.Kind kind, NamePattern pattern) {
         private boolean holdsAll(Scope scope, boolean isPattern) {
             return kind == scope.kind() && (isPattern ? pattern.covers(scope.name()) : pattern.matches(scope.name()));
@@ -26,8 +26,8 @@ record Rule(int line, String text, boolean isAllowing, Set<String> roles, Set<Ri
     }
 
     /**
-     * Whether it decides about a destination. For a pattern of topics it does if it holds for all of them; to deny, it need
-     * hold for one that there might be.
+     * Whether the rule applies to a destination. For a topic wildcard, an allow rule must cover every topic that the
+     * wildcard can match, while a deny rule need match only one.
      */
     boolean decides(Scope scope) {
         boolean isPattern = scope.kind() == Scope.Kind.TOPIC && NamePattern.isPattern(scope.name());

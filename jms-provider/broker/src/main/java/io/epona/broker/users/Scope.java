@@ -3,18 +3,18 @@ package io.epona.broker.users;
 import io.epona.protocol.Protocol;
 
 /**
- * Where a right holds: at a queue, at a topic, or for the broker as a whole.
+ * The object of a permission: a queue, a topic, or the whole broker.
  *
- * @param name of the queue or topic, which may be a pattern of topics; else empty
+ * @param name the queue or topic name, which may be a topic wildcard; empty for the broker
  */
 public record Scope(Kind kind, String name) {
-    /** What concerns no single destination, such as branches of distributed transactions. */
+    /** The scope of operations that concern no single destination, such as administering XA branches. */
     public static final Scope BROKER = new Scope(Kind.BROKER, "");
 
     private static final String QUEUE_SCHEME = "queue://";
     private static final String TOPIC_SCHEME = "topic://";
 
-    /** What it is. */
+    /** The kind of scope. */
     public enum Kind {
         /** A queue. */
         QUEUE,
@@ -24,12 +24,12 @@ public record Scope(Kind kind, String name) {
         BROKER
     }
 
-    /** A queue. */
+    /** Returns the scope of a queue. */
     public static Scope queue(String name) {
         return new Scope(Kind.QUEUE, name);
     }
 
-    /** A topic, or a pattern of topics. */
+    /** Returns the scope of a topic or topic wildcard. */
     public static Scope topic(String name) {
         return new Scope(Kind.TOPIC, name);
     }
@@ -51,7 +51,7 @@ public record Scope(Kind kind, String name) {
                 "destination must be queue://name, topic://name or broker: destination=" + text);
     }
 
-    /** Whether it ends with the connection that has made it. */
+    /** Whether this is a temporary destination. */
     public boolean isTemporary() {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }

@@ -8,15 +8,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * A user.
+ * A user account.
  *
- * @param verifier checks the password
- * @param roles what the user may do goes by them; see {@link Users#decide}
+ * @param verifier the SCRAM verifier of the password
+ * @param roles the roles that determine the user's permissions; see {@link Users#decide}
  */
 public record User(String name, ScramVerifier verifier, Set<String> roles) {
-    /** Who has this role may do everything. */
+    /** The role that has all permissions. */
     public static final String ADMIN = "admin";
-    /** The role of those who may see all that there is to see of a broker, and change nothing. */
+    /** The role with read-only access to all reports and metrics. */
     public static final String MONITOR = "monitor";
 
     private static final Pattern ROLE = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
@@ -28,14 +28,14 @@ public record User(String name, ScramVerifier verifier, Set<String> roles) {
         roles = new TreeSet<>(roles);
     }
 
-    /** @throws IllegalArgumentException if no role can have this name */
+    /** @throws IllegalArgumentException if the role name is invalid */
     static void checkRole(String role) {
         if (!ROLE.matcher(role).matches()) {
             throw new IllegalArgumentException("role must be 1 to 64 letters, digits, _ . or -: role=" + role);
         }
     }
 
-    /** @throws IllegalArgumentException if no user can have this name */
+    /** @throws IllegalArgumentException if the user name is invalid */
     public static void checkName(String name) {
         int length = name.getBytes(StandardCharsets.UTF_8).length;
         if (length == 0 || length > Protocol.MAX_USER_LENGTH) {
@@ -50,7 +50,7 @@ public record User(String name, ScramVerifier verifier, Set<String> roles) {
         }
     }
 
-    /** Whether nobody would notice by the password that it is another one. */
+    /** Whether both users have the same password verifier. */
     public boolean hasPasswordOf(User other) {
         return verifier.text().equals(other.verifier.text());
     }

@@ -10,15 +10,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Whom a broker serves, and what they may do. Immutable, for any thread.
+ * A broker's users and their permissions. Immutable and thread-safe.
  *
- * <p>A broker without users serves everybody. One with users serves them and, if it is told so, those without a user.
+ * <p>A broker without users accepts every client. A broker with users accepts those users and, if so configured,
+ * anonymous clients.
  */
 public final class Users {
     private final Map<String, User> byName;
     private final boolean isConfigured;
     private final boolean isAnonymousAllowed;
-    /** Null for none. */
+    /** Null if there is no permissions file. */
     private final Rights rights;
 
     private final ScramDecoys decoys;
@@ -28,7 +29,7 @@ public final class Users {
         this.rights = rights;
         this.isConfigured = isConfigured;
         this.isAnonymousAllowed = isAnonymousAllowed;
-        // Those that most users have, so that a decoy does not stand out.
+        // Use the most common iteration count, so that a decoy does not stand out.
         int iterations = byName.values().stream()
                 .collect(Collectors.groupingBy(user -> user.verifier().iterations(), Collectors.counting()))
                 .entrySet()
@@ -39,15 +40,16 @@ public final class Users {
         decoys = new ScramDecoys(iterations);
     }
 
-    /** No users: everybody is served, and may do everything. */
+    /** Returns the configuration without users, in which every client is accepted and has all permissions. */
     public static Users none() {
         return new Users(Map.of(), false, true, null);
     }
 
     /**
-     * These users, and perhaps those without one.
+     * Returns a configuration with these users.
      *
-     * @param rights null for none: then everybody may use every destination, and the role {@link User#ADMIN} administers
+     * @param rights null for no rules: then every client may use every destination, and the role {@link User#ADMIN}
+     *     administers
      */
     public static Users of(Collection<User> users, boolean isAnonymousAllowed, Rights rights) {
         return new Users(
@@ -57,17 +59,17 @@ public final class Users {
                 rights);
     }
 
-    /** Whether there are users to be told apart. */
+    /** Whether users are configured. */
     public boolean isConfigured() {
         return isConfigured;
     }
 
-    /** Whether those without a user are served. */
+    /** Whether anonymous clients are accepted. */
     public boolean isAnonymousAllowed() {
         return isAnonymousAllowed;
     }
 
-    /** The user of this name, null if there is none. */
+    /** Returns the user of this name; null if there is none. */
     public User user(String name) {
         return byName.get(name);
     }
@@ -76,26 +78,29 @@ public final class Users {
         return byName.keySet();
     }
 
-    /** In the order in which they apply. */
+    /** Returns the rules in evaluation order. */
     List<Rule> rules() {
         return rights == null ? List.of() : rights.rules();
     }
 
-    /** What checks the password of a user, or of one who does not exist: then nothing fits. */
+    /** Returns a user's password verifier. For an unknown user, returns a decoy that no password matches. */
     public ScramVerifier verifier(String name) {
         User user = byName.get(name);
         return user == null ? decoys.of(name) : user.verifier();
     }
 
-    /** Whether rules say who may use which destination; if not, everybody may use all, and create them by that. */
+    /**
+     * Whether permission rules are configured. Without them every client may use every destination, and create it by
+     * first use.
+     */
     public boolean hasRights() {
         return rights != null;
     }
 
     /**
-     * Whether somebody may read all reports and metrics.
+     * Whether the user may read all reports and metrics.
      *
-     * @param user null for somebody without one
+     * @param user null for an anonymous client
      */
     public boolean isMonitor(User user) {
         return user != null && user.has(User.MONITOR)
@@ -103,9 +108,9 @@ public final class Users {
     }
 
     /**
-     * Whether somebody may do something.
+     * Decides whether the user has a permission.
      *
-     * @param user null for somebody without one
+     * @param user null for an anonymous client
      */
     public Decision decide(User user, Right right, Scope scope) {
         if (!isConfigured) {

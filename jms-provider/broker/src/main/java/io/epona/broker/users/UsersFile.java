@@ -19,8 +19,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * A text file of users: one a line, with name, {@linkplain ScramVerifier#text verifier} and roles, with spaces between them;
- * the roles have commas between them, and {@code -} is none. Empty lines and those that begin with {@code #} say nothing.
+ * Reads and edits the users file. Each line has a name, a {@linkplain ScramVerifier#text verifier} and roles, separated
+ * by spaces. Roles are comma-separated, and {@code -} means none. Blank lines and lines that start with {@code #} are
+ * ignored.
  */
 public final class UsersFile {
     private static final String NO_ROLES = "-";
@@ -29,9 +30,10 @@ public final class UsersFile {
     private UsersFile() {}
 
     /**
-     * The users, in the order of the file.
+     * Returns the users in file order.
      *
-     * @throws IllegalArgumentException if a line is not understood, naming file and line and nothing that is secret
+     * @throws IllegalArgumentException if a line is invalid; the message names the file and line, and contains no
+     *     secret
      */
     public static List<User> read(Path file) throws IOException {
         Map<String, User> users = new LinkedHashMap<>();
@@ -64,14 +66,14 @@ public final class UsersFile {
         return new User(columns[0], ScramVerifier.parse(columns[1]), roles);
     }
 
-    /** Adds a user, or replaces the one of this name; the file is made if it is not there. */
+    /** Adds or replaces a user. Creates the file if it does not exist. */
     public static void add(Path file, User user) throws IOException {
         Map<String, User> users = byName(Files.exists(file) ? read(file) : List.of());
         users.put(user.name(), user);
         write(file, users.values());
     }
 
-    /** Removes a user; whether there was one. */
+    /** Removes a user, and returns whether the user existed. */
     public static boolean remove(Path file, String name) throws IOException {
         Map<String, User> users = byName(read(file));
         boolean wasThere = users.remove(name) != null;
@@ -85,7 +87,7 @@ public final class UsersFile {
         return users.stream().collect(Collectors.toMap(User::name, user -> user, (a, b) -> b, LinkedHashMap::new));
     }
 
-    /** A crash leaves the old file or the new one. What can be guessed from it is the owner's business alone. */
+    /** Replaces the file atomically. Only its owner may read it, because verifiers allow offline password guessing. */
     private static void write(Path file, Collection<User> users) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add("# Users of an Epona broker: name, verifier, roles");
@@ -103,7 +105,7 @@ public final class UsersFile {
         new DirectoryEntries().replace(draft, target);
     }
 
-    /** Whether others than the owner may read the file, as far as that can be known. */
+    /** Whether the file is world-readable; false if the file system has no POSIX permissions. */
     public static boolean isReadableByOthers(Path file) throws IOException {
         return isPosix(file) && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
     }

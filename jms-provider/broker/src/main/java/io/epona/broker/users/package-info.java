@@ -1,5 +1,5 @@
 /**
- * Who may connect to a broker, and do what. Entry types: {@link io.epona.broker.users.UsersFile}, which tools change, and
- * {@link io.epona.broker.users.Users}, which a broker asks.
+ * Users, permissions and the audit log. Entry types: {@link io.epona.broker.users.UsersFile}, which tools edit, and
+ * {@link io.epona.broker.users.Users}, which the broker queries.
  */
 package io.epona.broker.users;
