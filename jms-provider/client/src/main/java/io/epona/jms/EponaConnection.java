@@ -26,7 +26,6 @@ import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicConnection;
 import jakarta.jms.TopicSession;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -41,23 +40,15 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     private final Temporaries temporaries;
     private final ObjectFilter objectFilter;
     private final ReentrantLock lock = new ReentrantLock();
-    private final List<SessionCore> sessions = new ArrayList<>();
     private String clientId;
     private boolean isUsed;
-    private boolean isStarted;
-    /** Whether no listener is called any more, as a stop waits for those that run. */
-    private boolean isPaused;
-    /** Whether no listener is called any more, as a close waits for those that run. */
-    private boolean isClosing;
-    /** Whether there are no new sessions any more. */
-    private boolean isEnding;
-
     private volatile boolean isClosed;
     /** Held by whoever closes the connection. */
     private final ReentrantLock closing = new ReentrantLock();
 
     private final FailureReports failures = new FailureReports();
     private final ConnectionConsumers connectionConsumers = new ConnectionConsumers(this, failures::add);
+    private final ConnectionSessions sessions = new ConnectionSessions(lock, connectionConsumers);
 
     private EponaConnection(Way way, EponaRuntime runtime, Domain domain) throws JMSException {
         this.runtime = runtime;
@@ -195,64 +186,30 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     @Override
     public Session createSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : untransacted(mode), domain);
+        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), domain);
     }
 
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : untransacted(mode), Domain.QUEUES);
+        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), Domain.QUEUES);
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : untransacted(mode), Domain.TOPICS);
-    }
-
-    private static int untransacted(int mode) throws JMSException {
-        if (mode == Session.SESSION_TRANSACTED) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "mode contradicts transacted=false: mode=" + mode);
-        }
-        return mode;
-    }
-
-    /** @throws JMSException if there is no such mode */
-    static void requireMode(int mode) throws JMSException {
-        boolean isStandard = mode >= Session.SESSION_TRANSACTED && mode <= Session.DUPS_OK_ACKNOWLEDGE;
-        if (!isStandard && mode != EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
-            throw JmsErrors.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    "session mode not allowed: mode=" + mode + " allowed=0..3," + EponaJms.INDIVIDUAL_ACKNOWLEDGE);
-        }
+        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), Domain.TOPICS);
     }
 
     EponaSession open(int mode, Domain sessionDomain) throws JMSException {
-        requireMode(mode);
+        SessionModes.requireMode(mode);
         use();
         ClientSession session = link.openSession(mode == Session.SESSION_TRANSACTED);
-        return add(SessionCore.of(this, session, mode), sessionDomain);
+        return sessions.add(SessionCore.of(this, session, mode), sessionDomain);
     }
 
     /** Opens a session whose transactions are those of a transaction manager. */
     EponaSession openExternal(Domain sessionDomain) throws JMSException {
         use();
-        return add(SessionCore.external(this, link.openSession(false)), sessionDomain);
-    }
-
-    private EponaSession add(SessionCore core, Domain sessionDomain) throws JMSException {
-        lock.lock();
-        try {
-            if (isEnding) {
-                throw JmsErrors.of(ErrorCode.CLOSED, "connection is closing");
-            } else if (isClosing) {
-                core.closing().stopListening();
-            }
-            sessions.add(core);
-            core.thread().setPaused(isPaused);
-            core.link().receiving().setStarted(isStarted);
-        } finally {
-            lock.unlock();
-        }
-        return new EponaSession(core, sessionDomain);
+        return sessions.add(SessionCore.external(this, link.openSession(false)), sessionDomain);
     }
 
     @Override
@@ -262,28 +219,18 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     @Override
     public void remove(SessionCore session) {
-        lock.lock();
-        try {
-            sessions.remove(session);
-        } finally {
-            lock.unlock();
-        }
+        sessions.remove(session);
     }
 
     @Override
     public List<SessionCore> sessions() {
-        lock.lock();
-        try {
-            return List.copyOf(sessions);
-        } finally {
-            lock.unlock();
-        }
+        return sessions.all();
     }
 
     @Override
     public void start() throws JMSException {
         use();
-        setStarted(true);
+        sessions.setStarted(true);
     }
 
     /**
@@ -294,59 +241,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     @Override
     public void stop() throws JMSException {
         use();
-        for (SessionCore session : sessions()) {
-            session.thread().refuseInListener("Connection.stop");
-        }
-        setPaused(true);
-        try {
-            for (SessionCore session : sessions()) {
-                session.awaitPause();
-            }
-        } finally {
-            endPause();
-        }
-    }
-
-    private void setPaused(boolean paused) {
-        lock.lock();
-        try {
-            isPaused = paused;
-            sessions.forEach(session -> session.thread().setPaused(paused));
-            connectionConsumers.setStarted(isStarted && !paused && !isClosing);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Stops all, unless the connection was started again in the meantime. */
-    private void endPause() {
-        lock.lock();
-        try {
-            if (isPaused) {
-                setStarted(false);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void setStarted(boolean started) {
-        lock.lock();
-        try {
-            isStarted = started;
-            for (SessionCore session : sessions) {
-                session.link().receiving().setStarted(started);
-            }
-            setPaused(false);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void refuseInListener(String method) throws JMSException {
-        for (SessionCore session : sessions()) {
-            session.refuseInListener(method);
-        }
+        sessions.stop();
     }
 
     /**
@@ -358,11 +253,11 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
      */
     @Override
     public void close() throws JMSException {
-        refuseInListener("Connection.close");
+        sessions.refuseInListener("Connection.close");
         closing.lock();
         try {
             if (!isClosed) {
-                endListeners();
+                sessions.endListeners();
                 end(link.closeLimit());
             }
         } finally {
@@ -376,24 +271,6 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
             close();
         } finally {
             link.abandon();
-        }
-    }
-
-    private void endListeners() {
-        lock.lock();
-        try {
-            isClosing = true;
-            connectionConsumers.setStarted(false);
-        } finally {
-            lock.unlock();
-        }
-        sessions().forEach(session -> session.closing().stopListening());
-        sessions().forEach(session -> session.closing().awaitListener(null));
-        lock.lock();
-        try {
-            isEnding = true;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -424,14 +301,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         use();
         ClientSession session = link.openSession(false);
         EponaConnectionConsumer consumer = connectionConsumers.open(session, source, pool, maxMessages);
-        boolean isTooLate;
-        lock.lock();
-        try {
-            isTooLate = isClosing;
-            session.receiving().setStarted(isStarted && !isPaused);
-        } finally {
-            lock.unlock();
-        }
+        boolean isTooLate = sessions.startConsumerSession(session);
         if (isTooLate) {
             consumer.close();
             throw JmsErrors.of(ErrorCode.CLOSED, "connection is closing");

@@ -50,7 +50,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         this.monitor = link.monitor();
         this.loading = link.loading();
         this.consumer =
-                link.receiving().open(link.administration().located(source).loading());
+                link.consumers().open(link.administration().located(source).loading());
     }
 
     /** Begins to load messages, once the connection is started. */
@@ -166,7 +166,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         if (loaded != null && loaded.isOpen()) {
             try {
                 loaded.returnDeliveries();
-                link.returnAhead();
+                link.transactions().returnAhead();
             } catch (JMSException e) {
                 // They stay with the session, and its next run has them.
                 failure.addSuppressed(e);
@@ -204,7 +204,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
             if (!isClosing) {
                 isClosing = true;
                 if (!isConnectionClosing) {
-                    link.receiving().close(consumer);
+                    link.consumers().close(consumer);
                 }
                 link.close(limit, isConnectionClosing);
             }

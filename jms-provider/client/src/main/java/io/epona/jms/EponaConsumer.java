@@ -434,7 +434,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
             markClosed();
         });
         session.remove(this);
-        receiving.close(consumer);
+        receiving.lifecycle().close(consumer);
     }
 
     private void locked(Runnable action) {

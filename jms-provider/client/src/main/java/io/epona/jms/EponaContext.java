@@ -61,7 +61,7 @@ final class EponaContext implements JMSContext {
 
     /** @throws jakarta.jms.JMSRuntimeException if there is no such mode */
     static void requireMode(int mode) {
-        Unchecked.run(() -> EponaConnection.requireMode(mode));
+        Unchecked.run(() -> SessionModes.requireMode(mode));
     }
 
     /** The connection, as long as this context is open: others that share it may be open longer. */

@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.SessionSender;
 import io.epona.jms.listener.Completion;
 import io.epona.jms.listener.Completions;
 import io.epona.jms.message.EponaMessage;
@@ -26,7 +27,7 @@ final class Outbox {
     private static final int KEPT_LENGTH = 1024 * 1024;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final ClientSession session;
+    private final SessionSender sender;
     private final Completions completions;
     private final MessageEncoder encoder = new MessageEncoder();
     private final String idPrefix;
@@ -34,7 +35,7 @@ final class Outbox {
     private long messageCount;
 
     Outbox(ClientSession session, Completions completions) {
-        this.session = session;
+        this.sender = session.sender();
         this.completions = completions;
         this.idPrefix = "ID:" + Long.toHexString(session.producerId()) + "-";
     }
@@ -60,18 +61,18 @@ final class Outbox {
         try {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessages.copyOf(message);
             setHeaders(own, destination, options);
-            sequence = session.send(encode(own), options.isPersistent(), listener == null, destination);
+            sequence = sender.send(encode(own), options.isPersistent(), listener == null, destination);
             if (own != message) {
                 ForeignMessages.copySendHeaders(own, message);
             }
             if (listener != null) {
-                completions.add(new Completion(sequence, message, listener, session, producer));
+                completions.add(new Completion(sequence, message, listener, sender, producer));
             }
         } finally {
             lock.unlock();
         }
         if (listener == null && sequence != 0) {
-            session.awaitSent(sequence, destination.name());
+            sender.awaitSent(sequence, destination.name());
         }
     }
 

@@ -86,7 +86,7 @@ final class SessionCore {
     /** How what is received now is to be acknowledged. Lock held. */
     int acknowledgeMode() {
         assert monitor.isHeld();
-        return isExternal && !link.branches().isActive() ? Session.AUTO_ACKNOWLEDGE : mode;
+        return isExternal && !link.branches().work().isActive() ? Session.AUTO_ACKNOWLEDGE : mode;
     }
 
     private void refuseIfExternal(String method) throws JMSException {
@@ -226,7 +226,7 @@ final class SessionCore {
 
     private void acknowledge(ClientConsumer consumer, Delivery delivery) throws JMSException {
         checkOpen();
-        link.acknowledgeOnly(consumer, delivery);
+        link.transactions().acknowledgeOnly(consumer, delivery);
     }
 
     /** A message that has expired is nothing for the application. Lock held. */
@@ -239,7 +239,7 @@ final class SessionCore {
     void acknowledge() throws JMSException {
         checkOpen();
         if (mode == Session.CLIENT_ACKNOWLEDGE || mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
-            link.acknowledge();
+            link.transactions().acknowledge();
         }
     }
 
@@ -263,7 +263,7 @@ final class SessionCore {
                 this,
                 destination,
                 source,
-                link.receiving().open(link.administration().located(source)));
+                link.consumers().open(link.administration().located(source)));
         monitor.lock();
         try {
             if (!isClosed) {
@@ -298,7 +298,7 @@ final class SessionCore {
 
     void commit() throws JMSException {
         requireTransaction("commit");
-        link.commit();
+        link.transactions().commit();
     }
 
     void rollback() throws JMSException {
@@ -320,7 +320,7 @@ final class SessionCore {
 
     /** Blocks until the broker has back what was not acknowledged. */
     void returnDeliveries() throws JMSException {
-        link.recover();
+        link.transactions().recover();
     }
 
     private void requireTransacted(String method, boolean isRequired) throws JMSException {

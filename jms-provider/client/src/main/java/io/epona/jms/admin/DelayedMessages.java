@@ -49,7 +49,7 @@ public final class DelayedMessages {
 
     private MessagesHandled handle(String selector, long dueMs, long limit, LongConsumer progress) throws JMSException {
         Administration.Selection selection = new Administration.Selection(queue, selector);
-        return EponaAdmin.handle(
+        return AdminPaging.handle(
                 (place, count) -> administration.reschedule(selection, dueMs, place, count), limit, progress);
     }
 }

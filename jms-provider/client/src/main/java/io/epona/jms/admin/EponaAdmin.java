@@ -3,8 +3,6 @@ package io.epona.jms.admin;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.Administration;
-import io.epona.jms.link.Administration.Handled;
-import io.epona.jms.link.Administration.Place;
 import io.epona.jms.link.Administration.Selection;
 import io.epona.jms.link.ClientLink;
 import io.epona.jms.link.ClientSession;
@@ -37,7 +35,6 @@ public final class EponaAdmin implements AutoCloseable {
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     private static final int PAGE_ROWS = 500;
-    private static final int STEP_MESSAGES = 1_000;
 
     private final ClientLink link;
     private final Administration administration;
@@ -90,23 +87,9 @@ public final class EponaAdmin implements AutoCloseable {
      * @param pattern of names, with {@code *} for a word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
-        pages(
+        AdminPaging.pages(
                 after -> administration.listDestinations(DestinationKind.NONE, after, PAGE_ROWS, pattern),
                 row -> consumer.accept(info(row)));
-    }
-
-    /** Asks for a page of rows. */
-    private interface Pages {
-        Administration.Page after(Administration.Row row) throws JMSException;
-    }
-
-    private static void pages(Pages pages, Consumer<Administration.Row> consumer) throws JMSException {
-        Administration.Page page = pages.after(null);
-        page.rows().forEach(consumer);
-        while (!page.isComplete() && !page.rows().isEmpty()) {
-            page = pages.after(page.rows().get(page.rows().size() - 1));
-            page.rows().forEach(consumer);
-        }
     }
 
     /** All queues and topics whose names fit a pattern, as {@link #forEachDestination} shows them. */
@@ -167,7 +150,7 @@ public final class EponaAdmin implements AutoCloseable {
     /** Names that are also patterns fit more than themselves, so it is looked for among those. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        pages(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
+        AdminPaging.pages(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }
@@ -203,7 +186,7 @@ public final class EponaAdmin implements AutoCloseable {
                 row.counts().inFlight(),
                 row.counts().bytes(),
                 row.counts().consumers());
-        pages(after -> administration.listSubscriptions(topic, after, PAGE_ROWS), row -> infos.add(toInfo.apply(row)));
+        AdminPaging.pages(after -> administration.listSubscriptions(topic, after, PAGE_ROWS), row -> infos.add(toInfo.apply(row)));
         return infos;
     }
 
@@ -340,7 +323,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     private MessagesHandled purge(Selection selection, boolean isForced, long limit, LongConsumer progress)
             throws JMSException {
-        return handle((place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
+        return AdminPaging.handle((place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
     }
 
     /**
@@ -357,35 +340,11 @@ public final class EponaAdmin implements AutoCloseable {
             throws JMSException {
         Selection selection = selection(queue, selector);
         Objects.requireNonNull(target, "target");
-        return handle((place, count) -> administration.move(selection, target, place, count), limit, progress);
+        return AdminPaging.handle((place, count) -> administration.move(selection, target, place, count), limit, progress);
     }
 
     private static Selection selection(String queue, String selector) {
         return new Selection(Objects.requireNonNull(queue, "queue"), Objects.requireNonNull(selector, "selector"));
-    }
-
-    /** One request. */
-    interface Step {
-        Handled run(Place place, int limit) throws JMSException;
-    }
-
-    static MessagesHandled handle(Step step, long limit, LongConsumer progress) throws JMSException {
-        if (limit < 1) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
-        }
-        long count = 0;
-        long leftInFlight = 0;
-        Place place = Place.START;
-        boolean isComplete = false;
-        while (!isComplete && count < limit) {
-            Handled handled = step.run(place, (int) Math.min(STEP_MESSAGES, limit - count));
-            count += handled.count();
-            leftInFlight += handled.passedOver();
-            place = handled.place();
-            isComplete = handled.isComplete();
-            progress.accept(count);
-        }
-        return new MessagesHandled(count, leftInFlight);
     }
 
     /**

@@ -39,7 +39,7 @@ final class BranchCompletion {
                 switch (verb) {
                     case PREPARE, COMMIT_ONE_PHASE -> askWithParts(verb);
                     case ROLLBACK -> rollBack();
-                    default -> speaker.ask(verb, xid, 0);
+                    default -> speaker.requests().ask(verb, xid, 0);
                 };
         boolean isPrepared = verb == BranchVerb.PREPARE && answer.code() == XAResource.XA_OK;
         boolean isCommittedBefore = answer.code() == XAException.XA_HEURCOM;
@@ -94,14 +94,14 @@ final class BranchCompletion {
             }
             // The broker may have them, unless it was started again meanwhile.
             int lostParts = shared.lostParts(xid);
-            BranchAnswer answer = speaker.ask(verb, xid, parts + lostParts);
+            BranchAnswer answer = speaker.requests().ask(verb, xid, parts + lostParts);
             boolean isIncomplete = answer.code() == XAException.XA_RETRY
                     || parts > 0 && answer.code() == XAException.XAER_NOTA
                     || isBehind && answer.code() == XAException.XAER_PROTO;
             if (!isIncomplete) {
                 return answer;
             } else if (attempt == MAX_ATTEMPTS) {
-                speaker.ask(BranchVerb.ROLLBACK, xid, 0);
+                speaker.requests().ask(BranchVerb.ROLLBACK, xid, 0);
                 int code = lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK;
                 return BranchAnswer.rolledBack(code, "branch could not be completed: " + answer.text());
             }
@@ -123,7 +123,7 @@ final class BranchCompletion {
         }
         BranchAnswer answer = null;
         for (SessionBranches each : speakers.isEmpty() ? List.of(speaker) : speakers) {
-            answer = each.ask(BranchVerb.ROLLBACK, xid, 0);
+            answer = each.requests().ask(BranchVerb.ROLLBACK, xid, 0);
         }
         return answer.code() == XAException.XAER_NOTA && !involved.isEmpty() ? askWhatBecameOfIt() : answer;
     }
@@ -133,9 +133,9 @@ final class BranchCompletion {
      * lost. A broker that remembers this says so if it is asked for the same again, which commits nothing now.
      */
     private BranchAnswer askWhatBecameOfIt() throws JMSException {
-        boolean isCommitted = speaker.ask(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;
+        boolean isCommitted = speaker.requests().ask(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;
         boolean isCommittedInVain =
-                isCommitted && speaker.ask(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
+                isCommitted && speaker.requests().ask(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
         return isCommitted && !isCommittedInVain
                 ? new BranchAnswer(XAException.XA_HEURCOM, "branch was committed: xid=" + xid)
                 : new BranchAnswer(XAResource.XA_OK, "");

@@ -2,26 +2,20 @@ package io.epona.jms.branch;
 
 import io.epona.jms.receive.Acknowledgements;
 import io.epona.jms.receive.Consumers;
-import io.epona.jms.receive.RefusedDelivery;
-import io.epona.jms.send.Chunks;
 import io.epona.jms.send.Sends;
-import io.epona.jms.session.Bytes;
 import io.epona.jms.session.LinkPhase;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.jms.session.SessionRequests;
 import io.epona.protocol.BranchXid;
-import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -36,24 +30,17 @@ public final class SessionBranches {
     private final SessionContext context;
     private final Owner owner;
     private final BranchLink link;
-    private final Sends sends;
     private final Consumers consumers;
     private final Acknowledgements acknowledgements;
     private final SessionRequests requests;
-    private final BranchReplay replay;
-    /** Up to how many bytes the messages of a branch are kept. */
-    private final long replayLimit;
-
     private final StrandedWork stranded = new StrandedWork();
-    private final Chunks chunks = new Chunks();
     private final EndedParts ended;
 
     private final Set<BranchXid> suspended = new HashSet<>();
-    private final Map<Integer, BranchAnswer> answers = new HashMap<>();
     private final BranchEnds ends;
+    private final BranchWorkLog work;
+    private final BranchRequests exchange;
 
-    private final Map<Integer, List<ListedBranch>> listings = new HashMap<>();
-    private BranchPart current;
     private int lastPart;
     /** What a transaction manager ends branches by, as long as it has it. */
     private volatile WeakReference<XAResource> resource = new WeakReference<>(null);
@@ -89,14 +76,21 @@ public final class SessionBranches {
         this.context = context;
         this.owner = owner;
         this.link = link;
-        this.sends = sends;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.ended = new EndedParts(consumers.fence());
-        this.replay = new BranchReplay(context, sends);
-        this.replayLimit = context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES);
+        this.work = new BranchWorkLog(context, sends, ended);
         this.ends = new BranchEnds(context, requests);
+        this.exchange = new BranchRequests(context, owner, requests, ends);
+    }
+
+    public BranchWorkLog work() {
+        return work;
+    }
+
+    public BranchRequests requests() {
+        return exchange;
     }
 
     /** Names that by which transaction managers speak to the session. */
@@ -107,12 +101,6 @@ public final class SessionBranches {
     /** Whether a transaction manager, or an application, can still speak to the session. */
     boolean isReachable() {
         return resource.get() != null;
-    }
-
-    /** Whether what the session does belongs to a branch. Lock held. */
-    public boolean isActive() {
-        assert context.monitor().isHeld();
-        return current != null && current.startRequest().isAnswered();
     }
 
     /**
@@ -164,17 +152,17 @@ public final class SessionBranches {
             // What was consumed before belongs to no branch.
             acknowledgements.write();
             SessionRequests.Request request = requests.addFrameless(() -> {});
-            current = new BranchPart(xid, ++lastPart, kind, timeoutMs, request);
-            context.writer().writeAwaited(BranchFrames.start(context.number(), current));
+            work.setCurrent(new BranchPart(xid, ++lastPart, kind, timeoutMs, request));
+            context.writer().writeAwaited(BranchFrames.start(context.number(), work.current()));
             boolean isGranted = false;
             try {
                 requests.await(request, "start branch xid=" + xid);
-                takeAnswer(request).check();
+                exchange.takeAnswer(request).check();
                 context.monitor().checkAlive();
                 isGranted = true;
             } finally {
                 if (!isGranted) {
-                    current = null;
+                    work.setCurrent(null);
                 }
             }
             suspended.remove(xid);
@@ -188,9 +176,9 @@ public final class SessionBranches {
     }
 
     private void checkStart(BranchXid xid, BranchStart kind) throws XAException {
-        if (current != null) {
+        if (work.current() != null) {
             throw BranchAnswer.failure(
-                    XAException.XAER_PROTO, "session works on a branch already: xid=" + current.xid());
+                    XAException.XAER_PROTO, "session works on a branch already: xid=" + work.current().xid());
         } else if (kind == BranchStart.JOIN && shared.of(xid).isEmpty()) {
             // If the broker were started again, neither process would know that the other's part is missing.
             throw BranchAnswer.failure(
@@ -198,32 +186,6 @@ public final class SessionBranches {
         } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
             int code = ended.of(xid).isEmpty() ? XAException.XAER_NOTA : XAException.XAER_PROTO;
             throw BranchAnswer.failure(code, "branch is not suspended: xid=" + xid);
-        }
-    }
-
-    /** Whether one more message, be it of a branch or not, can wait for a link. Lock held. */
-    public boolean canKeep(Bytes message, boolean isTransacted) {
-        return isActive() ? current.canKeep(message.length(), replayLimit) : sends.canKeep(message, isTransacted);
-    }
-
-    /**
-     * Sends a message as part of the branch, and keeps it unless there are too many of them. Lock held; there is room for it,
-     * with the broker or here.
-     */
-    public void send(Bytes message) {
-        assert context.monitor().isHeld();
-        boolean isKept = current.canKeep(message.length(), replayLimit);
-        current.countSend(message.length());
-        if (isKept) {
-            current.sends().add(chunks.copyOf(message));
-        } else {
-            current.sends().forEach(chunks::giveBack);
-            current.sends().clear();
-        }
-        if (context.phase().isLinked()) {
-            sends.writeTransacted(message, current.sendCount());
-        } else if (context.phase().is(LinkPhase.Phase.REPLAYING)) {
-            replay.addLastSend(current);
         }
     }
 
@@ -235,7 +197,7 @@ public final class SessionBranches {
         context.monitor().lock();
         try {
             boolean isEarly = false;
-            BranchPart part = isActive() && current.xid().equals(xid) ? current : null;
+            BranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
             if (part == null) {
                 part = ended.last(xid);
                 if (kind == BranchEnd.SUSPEND) {
@@ -254,7 +216,7 @@ public final class SessionBranches {
                 isEarly = ends.isEarly(kind);
                 part.endWith(kind, consumers.sendAcknowledgements(), ends.begin(isEarly));
                 ended.add(part);
-                current = null;
+                work.setCurrent(null);
                 if (kind != BranchEnd.SUSPEND) {
                     stranded.onEnded(xid);
                     context.monitor().signalArrival();
@@ -263,7 +225,7 @@ public final class SessionBranches {
             if (context.phase().isLinked()) {
                 part.setEndLink(context.writer().writeAwaited(BranchFrames.end(context.number(), part)));
             } else if (context.phase().is(LinkPhase.Phase.REPLAYING)) {
-                replay.addEnd(part);
+                work.addEndToReplay(part);
             }
             if (!isEarly) {
                 awaitEnd(part);
@@ -275,7 +237,7 @@ public final class SessionBranches {
 
     private void awaitEnd(BranchPart part) throws JMSException, XAException {
         requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
-        BranchAnswer answer = takeAnswer(part.endRequest());
+        BranchAnswer answer = exchange.takeAnswer(part.endRequest());
         if (answer.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
             drop(part.xid());
         } else if (part.end() == BranchEnd.SUSPEND) {
@@ -291,20 +253,6 @@ public final class SessionBranches {
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
         return new BranchCompletion(this, shared, xid).run(verb);
-    }
-
-    /** Asks the broker alone. Blocks until the answer is durable. */
-    BranchAnswer ask(BranchVerb verb, BranchXid xid, int parts) throws JMSException {
-        context.monitor().lock();
-        try {
-            owner.checkNotEnded();
-            SessionRequests.Request request =
-                    requests.beginAwaited(number -> BranchFrames.complete(number, context.number(), verb, xid, parts));
-            requests.awaitUninterruptibly(request, verb + " xid=" + xid);
-            return takeAnswer(request);
-        } finally {
-            context.monitor().unlock();
-        }
     }
 
     /**
@@ -341,7 +289,7 @@ public final class SessionBranches {
     boolean dropForRollback(BranchXid xid) throws XAException {
         context.monitor().lock();
         try {
-            if (current != null && current.xid().equals(xid)) {
+            if (work.current() != null && work.current().xid().equals(xid)) {
                 throw BranchAnswer.failure(XAException.XAER_PROTO, "a session works on the branch: xid=" + xid);
             }
             drop(xid);
@@ -356,8 +304,8 @@ public final class SessionBranches {
         assert context.monitor().isHeld();
         List<BranchXid> parts = new ArrayList<>();
         ended.forEach(part -> parts.add(part.xid()));
-        if (current != null) {
-            parts.add(current.xid());
+        if (work.current() != null) {
+            parts.add(work.current().xid());
         }
         shared.remove(this, parts);
     }
@@ -401,95 +349,17 @@ public final class SessionBranches {
     private void drop(BranchXid xid) {
         assert context.monitor().isHeld();
         suspended.remove(xid);
-        ended.drop(xid, chunks);
+        work.drop(xid);
         owner.forgetSettled();
     }
 
     /** The branches that the broker knows: those that wait for a decision or were decided by an operator, or all. Blocks. */
     public List<ListedBranch> list(boolean isAll) throws JMSException {
-        context.monitor().lock();
-        try {
-            owner.checkNotEnded();
-            SessionRequests.Request request =
-                    requests.ask(number -> BranchFrames.list(number, context.number(), isAll), "list branches");
-            request.throwIfRefused();
-            List<ListedBranch> listing = listings.remove(request.number());
-            return listing == null ? List.of() : listing;
-        } finally {
-            context.monitor().unlock();
-        }
+        return exchange.list(isAll);
     }
 
     /** After which time the broker rolls back a branch without one of its own, in ms; 0 if it does not say. Blocks. */
     public long askDefaultTimeoutMs() throws JMSException, XAException {
         return link.askBranchTimeoutMs();
-    }
-
-    private BranchAnswer takeAnswer(SessionRequests.Request request) throws JMSException {
-        request.throwIfRefused();
-        BranchAnswer answer = answers.remove(request.number());
-        return answer == null ? new BranchAnswer(XAException.XAER_RMERR, "answer says nothing") : answer;
-    }
-
-    // What the session's opening on a link asks and says; lock held
-
-    /**
-     * The broker gave a delivery, which the application has seen, to others.
-     *
-     * @return whether it belonged to a branch
-     */
-    public boolean onRefused(RefusedDelivery delivery) {
-        for (BranchPart part : ended) {
-            if (part.consumed(delivery)) {
-                part.doom();
-                return true;
-            }
-        }
-        boolean isOfCurrent = current != null && !delivery.wasAcknowledged();
-        if (isOfCurrent) {
-            current.doom();
-        }
-        return isOfCurrent;
-    }
-
-    public void onLost() {
-        ended.onLinkLost();
-    }
-
-    public void prepareReplay() {
-        replay.clear();
-        ended.forEach(replay::add);
-        if (current != null) {
-            replay.add(current);
-        }
-    }
-
-    /** Sends again as much as the credit allows; returns whether that was all. */
-    public boolean replay() {
-        return replay.proceed();
-    }
-
-    // Events of the event loop, which take the lock
-
-    public void onAnswered(int request, int code, String text) {
-        context.monitor().lock();
-        try {
-            if (requests.isOpen(request) && !ends.isOpen(request)) {
-                answers.put(request, new BranchAnswer(code, text));
-            }
-            requests.answer(request, null);
-        } finally {
-            context.monitor().unlock();
-        }
-    }
-
-    public void onListed(int request, List<ListedBranch> branches) {
-        context.monitor().lock();
-        try {
-            listings.put(request, branches);
-            requests.answer(request, null);
-        } finally {
-            context.monitor().unlock();
-        }
     }
 }

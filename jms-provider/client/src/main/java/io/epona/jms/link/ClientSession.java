@@ -2,12 +2,12 @@ package io.epona.jms.link;
 
 import io.epona.jms.branch.BranchLink;
 import io.epona.jms.branch.SessionBranches;
-import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.receive.Acknowledgements;
 import io.epona.jms.receive.Browsing;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerFlow;
+import io.epona.jms.receive.ConsumerLifecycle;
 import io.epona.jms.receive.ConsumerOpening;
 import io.epona.jms.receive.Consumers;
 import io.epona.jms.receive.Delivery;
@@ -16,7 +16,6 @@ import io.epona.jms.receive.Loading;
 import io.epona.jms.receive.Receiving;
 import io.epona.jms.send.Sends;
 import io.epona.jms.send.Transaction;
-import io.epona.jms.session.Bytes;
 import io.epona.jms.session.CloseLimit;
 import io.epona.jms.session.Failure;
 import io.epona.jms.session.Frame;
@@ -25,7 +24,6 @@ import io.epona.jms.session.SessionMonitor;
 import io.epona.jms.session.SessionRequests;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -37,15 +35,15 @@ public final class ClientSession implements SessionBranches.Owner {
 
     private final BranchLink link;
     private final long producerId;
-    private final boolean isTransacted;
     private final SessionMonitor monitor;
     private final SessionContext context;
-    private final Sends sends;
     private final SessionRequests requests;
     private final Acknowledgements acknowledgements;
     private final Transaction transaction;
     private final ConsumerFlow flow;
     private final Receiving receiving;
+    private final TransactionControl transactions;
+    private final SessionSender sender;
     private final SessionBranches branches;
     private final SessionRequests.Request openRequest;
     private final SessionEvents events;
@@ -60,11 +58,10 @@ public final class ClientSession implements SessionBranches.Owner {
     ClientSession(BranchLink link, SessionContext context, long producerId, boolean isTransacted) {
         this.link = link;
         this.producerId = producerId;
-        this.isTransacted = isTransacted;
         this.context = context;
         int number = context.number();
         monitor = context.monitor();
-        sends = new Sends(context);
+        Sends sends = new Sends(context);
         requests = new SessionRequests(context, () -> link.addRequest(number));
         Consumers consumers = new Consumers(context.writer());
         acknowledgements = new Acknowledgements(context, consumers);
@@ -72,9 +69,11 @@ public final class ClientSession implements SessionBranches.Owner {
         flow = new ConsumerFlow(context.writer(), consumers.fence());
         ConsumerOpening consumerOpening = new ConsumerOpening(context, consumers, flow, requests, link::report);
         branches = new SessionBranches(context, this, link, sends, consumers, acknowledgements, requests);
-        SessionOpening opening =
-                new SessionOpening(context, sends, consumerOpening, acknowledgements, requests, transaction, branches);
+        SessionOpening opening = new SessionOpening(
+                context, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
         receiving = new Receiving(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
+        transactions = new TransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
+        sender = new SessionSender(context, this, link, sends, branches, transactions);
         browsing = new Browsing(context, requests);
         administration = new Administration(context, requests, link);
         loading = new Loading(context, link, requests, receiving, flow);
@@ -86,7 +85,18 @@ public final class ClientSession implements SessionBranches.Owner {
         return monitor;
     }
 
-    /** The session's consumers. */
+    public SessionSender sender() {
+        return sender;
+    }
+
+    public TransactionControl transactions() {
+        return transactions;
+    }
+
+    public ConsumerLifecycle consumers() {
+        return receiving.lifecycle();
+    }
+
     public Receiving receiving() {
         return receiving;
     }
@@ -167,7 +177,7 @@ public final class ClientSession implements SessionBranches.Owner {
             if (!monitor.hasFailed() && link.sharedBranches().involves(branches)) {
                 // What becomes of its work is for the transaction manager to say, by way of this session.
                 isCloseDue = true;
-                receiving.beginCloseAll();
+                consumers().beginCloseAll();
                 return;
             }
         } finally {
@@ -213,7 +223,7 @@ public final class ClientSession implements SessionBranches.Owner {
     private void endAtBroker(CloseLimit limit, boolean isConnectionClosing) {
         SessionRequests.Request last = null;
         if (!transaction.isEmpty() && (context.phase().isLinked() || !isConnectionClosing)) {
-            last = beginRecovery();
+            last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
             last = requests.begin(
@@ -271,7 +281,7 @@ public final class ClientSession implements SessionBranches.Owner {
 
     @Override
     public void forgetSettled() {
-        receiving.forgetSettled();
+        consumers().forgetSettled();
     }
 
     @Override
@@ -281,9 +291,9 @@ public final class ClientSession implements SessionBranches.Owner {
         try {
             isToEnd = isCloseDue && !isEnded && !link.sharedBranches().involves(branches);
             // What comes back comes before what has been sent ahead, so that goes back, too.
-            boolean isIdle = !isToEnd && !isEnded && !branches.isActive() && transaction.isEmpty();
-            if (isUndone && isIdle && receiving.hasConsumers()) {
-                recoverAll();
+            boolean isIdle = !isToEnd && !isEnded && !branches.work().isActive() && transaction.isEmpty();
+            if (isUndone && isIdle && consumers().hasConsumers()) {
+                transactions.recoverAll();
             }
         } finally {
             monitor.unlock();
@@ -308,186 +318,5 @@ public final class ClientSession implements SessionBranches.Owner {
         } finally {
             monitor.unlock();
         }
-    }
-
-    /**
-     * Sends an encoded message. Blocks while there is no credit and, unless a listener is to hear the outcome, no link.
-     *
-     * @param isAwaited whether the caller waits for the outcome next, if there is one
-     * @param destination where it goes
-     * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
-     */
-    public long send(Bytes message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
-            throws JMSException {
-        monitor.lock();
-        try {
-            checkNotEnded();
-            if (isTransacted) {
-                throwIfRejected(transaction.awaitSettled(), Transaction::rolledBack);
-            }
-            if (!sends.hasRoom()) {
-                sends.awaitRoom(destination.name(), () -> !isAwaited && branches.canKeep(message, isTransacted));
-            }
-            // After a wait: the broker drops a connection that sends on a closed session.
-            checkNotEnded();
-            branches.checkNotStranded();
-            if (branches.isActive()) {
-                branches.send(message);
-                return 0;
-            } else if (isTransacted) {
-                // What cannot take effect need not be sent; the commit says so.
-                if (transaction.doom() == null) {
-                    sends.sendTransacted(message);
-                }
-                return 0;
-            } else if (isPersistent
-                    || !context.phase().isLinked()
-                    || (link.checksSends() || sends.isWatched()) && sends.isFirstTo(destination)) {
-                return sends.sendConfirmed(message, isAwaited);
-            }
-            sends.sendUnconfirmed(message);
-            return 0;
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** Blocks until the message with this sequence is safe with the broker; throws if it was refused. */
-    public void awaitSent(long sequence, String destination) throws JMSException {
-        monitor.lock();
-        try {
-            Failure refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
-            if (refusal != null) {
-                throw refusal.toException();
-            }
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** Whether the outcome of this sequence is known. Lock held. */
-    public boolean isSettled(long sequence) {
-        assert monitor.isHeld();
-        return sends.log().isSettled(sequence);
-    }
-
-    /** Why this sequence was refused, null if it was not; to be asked once. Lock held. */
-    public JMSException takeRejection(long sequence) {
-        assert monitor.isHeld();
-        Failure rejection = sends.log().takeRejection(sequence);
-        return rejection == null ? null : rejection.toException();
-    }
-
-    /**
-     * Blocks until the transaction is durable. Interrupted or out of time, the next call on the session learns the outcome
-     * first.
-     *
-     * @throws jakarta.jms.TransactionRolledBackException if it took no effect
-     */
-    public void commit() throws JMSException {
-        commit("commit", Transaction::rolledBack);
-    }
-
-    /**
-     * Acknowledges all that a session without transactions has shown, in the way of a commit: so it takes effect as a whole,
-     * and a lost connection leaves no doubt whether it did. Blocks until that is durable.
-     *
-     * @throws JMSException if some of it went to others while the connection was lost; then nothing is acknowledged, and
-     *     what is still there comes again
-     */
-    public void acknowledge() throws JMSException {
-        commit("acknowledge", reason -> Transaction.taken());
-    }
-
-    private void commit(String what, Function<Failure, JMSException> rejection) throws JMSException {
-        monitor.lock();
-        try {
-            checkNotEnded();
-            throwIfRejected(transaction.awaitSettled(), rejection);
-            monitor.await(this::canCommit, context.answer(what));
-            // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
-            checkNotEnded();
-            throwIfRejected(transaction.doom(), rejection);
-            if (!transaction.isEmpty()) {
-                transaction.commit();
-                throwIfRejected(transaction.awaitSettled(), rejection);
-                receiving.forgetSettled();
-            }
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
-    private boolean canCommit() {
-        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isOver();
-    }
-
-    /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(Failure reason, Function<Failure, JMSException> rejection) throws JMSException {
-        if (reason != null) {
-            recoverAll();
-            throw rejection.apply(reason);
-        }
-    }
-
-    /**
-     * Acknowledges one delivery alone, likewise; nothing if it was acknowledged or given back.
-     *
-     * @throws JMSException if it went to others while the connection was lost
-     */
-    public void acknowledgeOnly(ClientConsumer consumer, Delivery delivery) throws JMSException {
-        monitor.lock();
-        try {
-            checkNotEnded();
-            monitor.await(context.phase()::isLinked, context.answer("acknowledge"));
-            checkNotEnded();
-            boolean isTaken = consumer.deliveries().takeLost(delivery.id());
-            if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
-                isTaken = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge") != null;
-                receiving.forgetSettled();
-            }
-            if (isTaken) {
-                throw Transaction.taken();
-            }
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** Blocks until the broker has back what was not acknowledged, and has dropped the transaction. */
-    public void recover() throws JMSException {
-        monitor.lock();
-        try {
-            checkNotEnded();
-            if (transaction.awaitSettled() != null || !transaction.isEmpty() || receiving.hasLoaded()) {
-                recoverAll();
-            }
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** Blocks until the broker has back what was sent ahead, too: what somebody else gave back comes before that. */
-    public void returnAhead() throws JMSException {
-        monitor.lock();
-        try {
-            checkNotEnded();
-            recoverAll();
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    private void recoverAll() throws JMSException {
-        SessionRequests.Request request = beginRecovery();
-        requests.await(request, "recover");
-        request.throwIfRefused();
-    }
-
-    private SessionRequests.Request beginRecovery() {
-        receiving.beginRecovery();
-        transaction.reset();
-        return requests.begin(receiving::recoverFrame, () -> receiving.endRecovery(isTransacted));
     }
 }

@@ -245,7 +245,7 @@ final class Router {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            session.branches().onAnswered((int) frame.request(), code, frame.text());
+            session.branches().requests().onAnswered((int) frame.request(), code, frame.text());
         }
     }
 
@@ -253,7 +253,7 @@ final class Router {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             int request = (int) frame.request();
-            session.branches().onListed(request, BranchListing.decode(frame));
+            session.branches().requests().onListed(request, BranchListing.decode(frame));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.branch.BranchWorkLog;
 import io.epona.jms.receive.Acknowledgements;
 import io.epona.jms.receive.ConsumerOpening;
 import io.epona.jms.receive.RefusedDelivery;
@@ -24,7 +24,7 @@ final class SessionOpening {
     private final Acknowledgements acknowledgements;
     private final SessionRequests requests;
     private final Transaction transaction;
-    private final SessionBranches branches;
+    private final BranchWorkLog branches;
     private boolean isSessionAnswered;
 
     SessionOpening(
@@ -34,7 +34,7 @@ final class SessionOpening {
             Acknowledgements acknowledgements,
             SessionRequests requests,
             Transaction transaction,
-            SessionBranches branches) {
+            BranchWorkLog branches) {
         this.context = context;
         this.sends = sends;
         this.consumers = consumers;

@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.SessionSender;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -12,15 +12,15 @@ import jakarta.jms.MessageProducer;
  * @param sequence 0 if the send needs no confirmation
  */
 public record Completion(
-        long sequence, Message message, CompletionListener listener, ClientSession session, MessageProducer producer) {
+        long sequence, Message message, CompletionListener listener, SessionSender sender, MessageProducer producer) {
     /** Lock held. */
     boolean isReady() {
-        return sequence == 0 || session.isSettled(sequence);
+        return sequence == 0 || sender.isSettled(sequence);
     }
 
     /** What the session's thread does once it is ready. Lock held. */
     SessionWork work() {
-        return outcome(session.takeRejection(sequence));
+        return outcome(sender.takeRejection(sequence));
     }
 
     /** @param exception null if the message was sent */

@@ -2,7 +2,6 @@ package io.epona.jms.receive;
 
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.session.CloseLimit;
-import io.epona.jms.session.Frame;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.jms.session.SessionRequests;
@@ -32,6 +31,8 @@ public final class Receiving implements ConsumerEvents {
     private final Acknowledgements acknowledgements;
     private final SessionRequests requests;
     private final Refetch refetch;
+    private final ConsumerLifecycle lifecycle;
+    private final ConsumerRecovery recovery;
     private int lazyCount;
 
     public Receiving(
@@ -52,6 +53,16 @@ public final class Receiving implements ConsumerEvents {
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.refetch = new Refetch(context, consumers, flow, requests);
+        this.lifecycle = new ConsumerLifecycle(context, link, this, consumers, opening, acknowledgements, requests);
+        this.recovery = new ConsumerRecovery(context, consumers, flow, acknowledgements, lifecycle);
+    }
+
+    public ConsumerLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    public ConsumerRecovery recovery() {
+        return recovery;
     }
 
     @Override
@@ -84,123 +95,6 @@ public final class Receiving implements ConsumerEvents {
     public boolean isStarted() {
         assert monitor.isHeld();
         return flow.isStarted();
-    }
-
-    /** Blocks until the broker has accepted the consumer. */
-    public ClientConsumer open(Source source) throws JMSException {
-        String what = "open consumer destination=" + source.destination() + " subscription=" + source.subscription();
-        monitor.lock();
-        ClientConsumer consumer =
-                new ClientConsumer(link.nextConsumer(), this, source, new Prefetch(uri), consumers.waiting());
-        try {
-            monitor.await(() -> context.phase().isLinked() && !requests.isSealed(), context.answer(what));
-            consumers.add(consumer);
-            link.add(consumer);
-            opening.open(consumer);
-            requests.await(consumer.openRequest(), what);
-            consumer.openRequest().throwIfRefused();
-            return consumer;
-        } catch (JMSException e) {
-            giveUp(consumer);
-            throw e;
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    /** The application was told that there is no consumer, though the broker may have opened it. */
-    private void giveUp(ClientConsumer consumer) {
-        SessionRequests.Request request = consumer.openRequest();
-        if (request != null && !monitor.hasFailed()) {
-            consumer.moveTo(ClientConsumer.State.CLOSING);
-            if (request.refusal() == null) {
-                beginClose(consumer);
-            } else {
-                onClosed(consumer);
-            }
-        }
-    }
-
-    /**
-     * Blocks until the broker has closed the consumer, or for a time; without a link it hears of that on the next one. What
-     * the application has seen stays to be acknowledged. Once the session is closing, its close covers the consumer.
-     */
-    public void close(ClientConsumer consumer) {
-        monitor.lock();
-        try {
-            if (!consumer.isClosing() && !monitor.hasFailed() && !requests.isSealed()) {
-                acknowledgements.writeAndAsk();
-                beginEnd(consumer);
-                monitor.signalArrival();
-            }
-            monitor.awaitAnswer(
-                    () -> consumer.state() == ClientConsumer.State.CLOSED
-                            || !context.phase().isOnLink(),
-                    link.closeLimit(),
-                    "consumerClose");
-        } finally {
-            monitor.unlock();
-        }
-    }
-
-    private void beginEnd(ClientConsumer consumer) {
-        consumer.moveTo(ClientConsumer.State.CLOSING);
-        if (consumer.failure() == null) {
-            beginClose(consumer);
-        } else {
-            onClosed(consumer);
-        }
-    }
-
-    /** Has the broker close all consumers, without waiting, so that others get what these have not shown. Lock held. */
-    public void beginCloseAll() {
-        assert monitor.isHeld();
-        acknowledgements.writeAndAsk();
-        for (ClientConsumer consumer : consumers.all()) {
-            if (!consumer.isClosing()) {
-                beginEnd(consumer);
-            }
-        }
-    }
-
-    /** Whether there are any, be it closed ones. Lock held. */
-    public boolean hasConsumers() {
-        assert monitor.isHeld();
-        return !consumers.isEmpty();
-    }
-
-    private SessionRequests.Request beginClose(ClientConsumer consumer) {
-        if (consumer.deliveries().isMixed()) {
-            consumers.giveBackWaiting(consumer);
-        }
-        consumer.deliveries().dropWaiting();
-        long deliveredTo = consumer.deliveries().shownTo();
-        SessionRequests.Request request = requests.begin(
-                number -> Frames.closeConsumer(number, consumer.number(), deliveredTo), () -> onClosed(consumer));
-        consumer.closeWith(request);
-        return request;
-    }
-
-    private void onClosed(ClientConsumer consumer) {
-        consumer.moveTo(ClientConsumer.State.CLOSED);
-        forgetIfSettled(consumer);
-    }
-
-    /** Forgets closed consumers of which the broker needs to hear nothing more. Lock held. */
-    public void forgetSettled() {
-        assert monitor.isHeld();
-        consumers.all().forEach(this::forgetIfSettled);
-    }
-
-    private void forgetIfSettled(ClientConsumer consumer) {
-        // One that is being opened again may be settled meanwhile, by an outcome that the broker tells first. Its
-        // answer must still find it: the session waits for that, and the broker has it open until it is closed.
-        if (consumer.state() == ClientConsumer.State.CLOSED
-                && consumer.deliveries().count() == 0
-                && !opening.isAwaiting(consumer)) {
-            consumers.remove(consumer);
-            link.remove(consumer);
-        }
     }
 
     /**
@@ -386,41 +280,6 @@ public final class Receiving implements ConsumerEvents {
         }
     }
 
-    /** Everything not acknowledged goes back to the broker; what arrives from now on is dropped. Lock held. */
-    public void beginRecovery() {
-        assert monitor.isHeld();
-        acknowledgements.write();
-        consumers.giveBackPassedOver();
-        flow.setRecovering(true);
-        for (ClientConsumer consumer : consumers.all()) {
-            consumer.deliveries().dropWaiting();
-            consumer.prefetch().revoke();
-        }
-    }
-
-    /** Says what the application has seen. Lock held. */
-    public Frame recoverFrame(int request) {
-        assert monitor.isHeld();
-        return Frames.recover(request, context.number(), consumers.shown());
-    }
-
-    /** The broker has it back. Lock held. */
-    public void endRecovery(boolean isTransacted) {
-        assert monitor.isHeld();
-        flow.setRecovering(false);
-        consumers.fence().lower();
-        for (ClientConsumer consumer : consumers.all()) {
-            if (isTransacted) {
-                consumer.deliveries().giveBackAll();
-            } else {
-                consumer.deliveries().giveBackUnacknowledged();
-            }
-            flow.grant(consumer);
-        }
-        forgetSettled();
-        monitor.signalArrival();
-    }
-
     // Events of the event loop, which take the lock
 
     @Override
@@ -461,7 +320,7 @@ public final class Receiving implements ConsumerEvents {
                 consumers.giveBackWaiting(consumer);
             }
             requests.answer(request, null);
-            forgetSettled();
+            lifecycle.forgetSettled();
         } finally {
             monitor.unlock();
         }
@@ -489,6 +348,6 @@ public final class Receiving implements ConsumerEvents {
 
     private void onConfirmed(ClientConsumer consumer) {
         replenish(consumer);
-        forgetIfSettled(consumer);
+        lifecycle.forgetIfSettled(consumer);
     }
 }

@@ -1,0 +1,151 @@
+package io.epona.jms;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.link.ClientSession;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** The sessions of a connection and their common delivery state: started, stopping or closing. Any thread; uses the connection's lock. */
+final class ConnectionSessions {
+    private final ReentrantLock lock;
+    private final ConnectionConsumers connectionConsumers;
+    private final List<SessionCore> sessions = new ArrayList<>();
+    private boolean isStarted;
+    /** Whether no listener is called any more, as a stop waits for those that run. */
+    private boolean isPaused;
+    /** Whether no listener is called any more, as a close waits for those that run. */
+    private boolean isClosing;
+    /** Whether there are no new sessions any more. */
+    private boolean isEnding;
+
+    ConnectionSessions(ReentrantLock lock, ConnectionConsumers connectionConsumers) {
+        this.lock = lock;
+        this.connectionConsumers = connectionConsumers;
+    }
+
+    EponaSession add(SessionCore core, Domain sessionDomain) throws JMSException {
+        lock.lock();
+        try {
+            if (isEnding) {
+                throw JmsErrors.of(ErrorCode.CLOSED, "connection is closing");
+            } else if (isClosing) {
+                core.closing().stopListening();
+            }
+            sessions.add(core);
+            core.thread().setPaused(isPaused);
+            core.link().receiving().setStarted(isStarted);
+        } finally {
+            lock.unlock();
+        }
+        return new EponaSession(core, sessionDomain);
+    }
+
+    void remove(SessionCore session) {
+        lock.lock();
+        try {
+            sessions.remove(session);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    List<SessionCore> all() {
+        lock.lock();
+        try {
+            return List.copyOf(sessions);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Pauses delivery, waits for running message listeners, then stops delivery. */
+    void stop() throws JMSException {
+        for (SessionCore session : all()) {
+            session.thread().refuseInListener("Connection.stop");
+        }
+        setPaused(true);
+        try {
+            for (SessionCore session : all()) {
+                session.awaitPause();
+            }
+        } finally {
+            endPause();
+        }
+    }
+
+    private void setPaused(boolean paused) {
+        lock.lock();
+        try {
+            isPaused = paused;
+            sessions.forEach(session -> session.thread().setPaused(paused));
+            connectionConsumers.setStarted(isStarted && !paused && !isClosing);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Stops all, unless the connection was started again in the meantime. */
+    private void endPause() {
+        lock.lock();
+        try {
+            if (isPaused) {
+                setStarted(false);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void setStarted(boolean started) {
+        lock.lock();
+        try {
+            isStarted = started;
+            for (SessionCore session : sessions) {
+                session.link().receiving().setStarted(started);
+            }
+            setPaused(false);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void refuseInListener(String method) throws JMSException {
+        for (SessionCore session : all()) {
+            session.refuseInListener(method);
+        }
+    }
+
+    void endListeners() {
+        lock.lock();
+        try {
+            isClosing = true;
+            connectionConsumers.setStarted(false);
+        } finally {
+            lock.unlock();
+        }
+        all().forEach(session -> session.closing().stopListening());
+        all().forEach(session -> session.closing().awaitListener(null));
+        lock.lock();
+        try {
+            isEnding = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Gives the session of a new connection consumer the current start state; returns whether the connection is closing. */
+    boolean startConsumerSession(ClientSession session) {
+        boolean isTooLate;
+        lock.lock();
+        try {
+            isTooLate = isClosing;
+            session.receiving().setStarted(isStarted && !isPaused);
+        } finally {
+            lock.unlock();
+        }
+        return isTooLate;
+    }
+}

@@ -1,0 +1,28 @@
+package io.epona.jms;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+
+/** Validates the session mode that an application requests. */
+final class SessionModes {
+    private SessionModes() {}
+
+    static int untransacted(int mode) throws JMSException {
+        if (mode == Session.SESSION_TRANSACTED) {
+            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "mode contradicts transacted=false: mode=" + mode);
+        }
+        return mode;
+    }
+
+    /** @throws JMSException if there is no such mode */
+    static void requireMode(int mode) throws JMSException {
+        boolean isStandard = mode >= Session.SESSION_TRANSACTED && mode <= Session.DUPS_OK_ACKNOWLEDGE;
+        if (!isStandard && mode != EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
+            throw JmsErrors.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "session mode not allowed: mode=" + mode + " allowed=0..3," + EponaJms.INDIVIDUAL_ACKNOWLEDGE);
+        }
+    }
+}

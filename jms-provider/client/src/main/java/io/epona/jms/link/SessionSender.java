@@ -1,0 +1,114 @@
+package io.epona.jms.link;
+
+import io.epona.jms.branch.BranchWorkLog;
+import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.receive.SessionLink;
+import io.epona.jms.send.Sends;
+import io.epona.jms.session.Bytes;
+import io.epona.jms.session.Failure;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionMonitor;
+import jakarta.jms.JMSException;
+
+/**
+ * The send path of a session: waits for credit, then sends the message in an XA branch, in the local transaction, or on its own.
+ * Any thread; blocking methods take the session lock and wait through a reconnect.
+ */
+public final class SessionSender {
+    private final SessionContext context;
+    private final SessionBranches.Owner session;
+    private final SessionLink link;
+    private final Sends sends;
+    private final SessionBranches branches;
+    private final TransactionControl transactions;
+    private final SessionMonitor monitor;
+    private final BranchWorkLog branchWork;
+    private final boolean isTransacted;
+
+    SessionSender(
+            SessionContext context,
+            SessionBranches.Owner session,
+            SessionLink link,
+            Sends sends,
+            SessionBranches branches,
+            TransactionControl transactions) {
+        this.context = context;
+        this.session = session;
+        this.link = link;
+        this.sends = sends;
+        this.branches = branches;
+        this.transactions = transactions;
+        this.monitor = context.monitor();
+        this.branchWork = branches.work();
+        this.isTransacted = transactions.isTransacted();
+    }
+
+    /**
+     * Sends an encoded message. Blocks while there is no credit and, unless a listener is to hear the outcome, no link.
+     *
+     * @param isAwaited whether the caller waits for the outcome next, if there is one
+     * @param destination where it goes
+     * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
+     */
+    public long send(Bytes message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
+            throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            if (isTransacted) {
+                transactions.checkLastCommit();
+            }
+            if (!sends.hasRoom()) {
+                sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
+            }
+            // After a wait: the broker drops a connection that sends on a closed session.
+            session.checkNotEnded();
+            branches.checkNotStranded();
+            if (branchWork.isActive()) {
+                branchWork.send(message);
+                return 0;
+            } else if (isTransacted) {
+                // What cannot take effect need not be sent; the commit says so.
+                if (!transactions.isRollbackOnly()) {
+                    sends.sendTransacted(message);
+                }
+                return 0;
+            } else if (isPersistent
+                    || !context.phase().isLinked()
+                    || (link.checksSends() || sends.isWatched()) && sends.isFirstTo(destination)) {
+                return sends.sendConfirmed(message, isAwaited);
+            }
+            sends.sendUnconfirmed(message);
+            return 0;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Blocks until the message with this sequence is safe with the broker; throws if it was refused. */
+    public void awaitSent(long sequence, String destination) throws JMSException {
+        monitor.lock();
+        try {
+            Failure refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
+            if (refusal != null) {
+                throw refusal.toException();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Whether the outcome of this sequence is known. Lock held. */
+    public boolean isSettled(long sequence) {
+        assert monitor.isHeld();
+        return sends.log().isSettled(sequence);
+    }
+
+    /** Why this sequence was refused, null if it was not; to be asked once. Lock held. */
+    public JMSException takeRejection(long sequence) {
+        assert monitor.isHeld();
+        Failure rejection = sends.log().takeRejection(sequence);
+        return rejection == null ? null : rejection.toException();
+    }
+}

@@ -1,0 +1,177 @@
+package io.epona.jms.link;
+
+import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ConsumerRecovery;
+import io.epona.jms.receive.Delivery;
+import io.epona.jms.receive.Receiving;
+import io.epona.jms.send.Sends;
+import io.epona.jms.send.Transaction;
+import io.epona.jms.session.Failure;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.SessionRequests;
+import jakarta.jms.JMSException;
+import java.util.function.Function;
+
+/**
+ * Commits, rolls back and recovers a session. Explicit acknowledgements are here too, because they are sent as commits. Any thread;
+ * blocking methods take the session lock and wait through a reconnect.
+ */
+public final class TransactionControl {
+    private final SessionContext context;
+    private final SessionBranches.Owner session;
+    private final Sends sends;
+    private final Transaction transaction;
+    private final SessionRequests requests;
+    private final Receiving receiving;
+    private final boolean isTransacted;
+    private final SessionMonitor monitor;
+    private final ConsumerRecovery recovery;
+
+    TransactionControl(
+            SessionContext context,
+            SessionBranches.Owner session,
+            Sends sends,
+            Transaction transaction,
+            SessionRequests requests,
+            Receiving receiving,
+            boolean isTransacted) {
+        this.context = context;
+        this.session = session;
+        this.sends = sends;
+        this.transaction = transaction;
+        this.requests = requests;
+        this.receiving = receiving;
+        this.isTransacted = isTransacted;
+        this.monitor = context.monitor();
+        this.recovery = receiving.recovery();
+    }
+
+    boolean isTransacted() {
+        return isTransacted;
+    }
+
+    /** Whether the current transaction can no longer commit. Lock held. */
+    boolean isRollbackOnly() {
+        return transaction.doom() != null;
+    }
+
+    /** Waits for a commit whose caller was interrupted or timed out, and throws if it was rejected. Lock held. */
+    void checkLastCommit() throws JMSException {
+        throwIfRejected(transaction.awaitSettled(), Transaction::rolledBack);
+    }
+
+    /**
+     * Blocks until the transaction is durable. Interrupted or out of time, the next call on the session learns the outcome
+     * first.
+     *
+     * @throws jakarta.jms.TransactionRolledBackException if it took no effect
+     */
+    public void commit() throws JMSException {
+        commit("commit", Transaction::rolledBack);
+    }
+
+    /**
+     * Acknowledges all that a session without transactions has shown, in the way of a commit: so it takes effect as a whole,
+     * and a lost connection leaves no doubt whether it did. Blocks until that is durable.
+     *
+     * @throws JMSException if some of it went to others while the connection was lost; then nothing is acknowledged, and
+     *     what is still there comes again
+     */
+    public void acknowledge() throws JMSException {
+        commit("acknowledge", reason -> Transaction.taken());
+    }
+
+    private void commit(String what, Function<Failure, JMSException> rejection) throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            throwIfRejected(transaction.awaitSettled(), rejection);
+            monitor.await(this::canCommit, context.answer(what));
+            // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
+            session.checkNotEnded();
+            throwIfRejected(transaction.doom(), rejection);
+            if (!transaction.isEmpty()) {
+                transaction.commit();
+                throwIfRejected(transaction.awaitSettled(), rejection);
+                session.forgetSettled();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
+    private boolean canCommit() {
+        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isOver();
+    }
+
+    /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
+    private void throwIfRejected(Failure reason, Function<Failure, JMSException> rejection) throws JMSException {
+        if (reason != null) {
+            recoverAll();
+            throw rejection.apply(reason);
+        }
+    }
+
+    /**
+     * Acknowledges one delivery alone, likewise; nothing if it was acknowledged or given back.
+     *
+     * @throws JMSException if it went to others while the connection was lost
+     */
+    public void acknowledgeOnly(ClientConsumer consumer, Delivery delivery) throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            monitor.await(context.phase()::isLinked, context.answer("acknowledge"));
+            session.checkNotEnded();
+            boolean isTaken = consumer.deliveries().takeLost(delivery.id());
+            if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
+                isTaken = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge") != null;
+                session.forgetSettled();
+            }
+            if (isTaken) {
+                throw Transaction.taken();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Blocks until the broker has back what was not acknowledged, and has dropped the transaction. */
+    public void recover() throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            if (transaction.awaitSettled() != null || !transaction.isEmpty() || receiving.hasLoaded()) {
+                recoverAll();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Blocks until the broker has back what was sent ahead, too: what somebody else gave back comes before that. */
+    public void returnAhead() throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            recoverAll();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    void recoverAll() throws JMSException {
+        SessionRequests.Request request = beginRecovery();
+        requests.await(request, "recover");
+        request.throwIfRefused();
+    }
+
+    SessionRequests.Request beginRecovery() {
+        recovery.beginRecovery();
+        transaction.reset();
+        return requests.begin(recovery::recoverFrame, () -> recovery.endRecovery(isTransacted));
+    }
+}

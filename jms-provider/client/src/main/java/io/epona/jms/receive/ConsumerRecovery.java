@@ -1,0 +1,64 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.Frame;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionMonitor;
+
+/** The consumers' side of a recover or rollback: returns unacknowledged deliveries to the broker. Guarded by the session lock. */
+public final class ConsumerRecovery {
+    private final SessionContext context;
+    private final Consumers consumers;
+    private final ConsumerFlow flow;
+    private final Acknowledgements acknowledgements;
+    private final ConsumerLifecycle lifecycle;
+    private final SessionMonitor monitor;
+
+    ConsumerRecovery(
+            SessionContext context,
+            Consumers consumers,
+            ConsumerFlow flow,
+            Acknowledgements acknowledgements,
+            ConsumerLifecycle lifecycle) {
+        this.context = context;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.acknowledgements = acknowledgements;
+        this.lifecycle = lifecycle;
+        this.monitor = context.monitor();
+    }
+
+    /** Everything not acknowledged goes back to the broker; what arrives from now on is dropped. Lock held. */
+    public void beginRecovery() {
+        assert monitor.isHeld();
+        acknowledgements.write();
+        consumers.giveBackPassedOver();
+        flow.setRecovering(true);
+        for (ClientConsumer consumer : consumers.all()) {
+            consumer.deliveries().dropWaiting();
+            consumer.prefetch().revoke();
+        }
+    }
+
+    /** Says what the application has seen. Lock held. */
+    public Frame recoverFrame(int request) {
+        assert monitor.isHeld();
+        return Frames.recover(request, context.number(), consumers.shown());
+    }
+
+    /** The broker has it back. Lock held. */
+    public void endRecovery(boolean isTransacted) {
+        assert monitor.isHeld();
+        flow.setRecovering(false);
+        consumers.fence().lower();
+        for (ClientConsumer consumer : consumers.all()) {
+            if (isTransacted) {
+                consumer.deliveries().giveBackAll();
+            } else {
+                consumer.deliveries().giveBackUnacknowledged();
+            }
+            flow.grant(consumer);
+        }
+        lifecycle.forgetSettled();
+        monitor.signalArrival();
+    }
+}
