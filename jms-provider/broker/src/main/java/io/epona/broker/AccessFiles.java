@@ -42,7 +42,7 @@ record AccessFiles(Path users, Path rights, boolean isAnonymousAllowed) {
         try {
             List<User> all = UsersFile.read(users);
             if (UsersFile.isReadableByOthers(users)) {
-                LOGGER.warn("users file can be read by everybody, passwords could be guessed: file={}", users);
+                LOGGER.warn("users file is world-readable, which allows password guessing: file={}", users);
             }
             return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all));
         } catch (IOException e) {
@@ -56,10 +56,10 @@ record AccessFiles(Path users, Path rights, boolean isAnonymousAllowed) {
             Set<String> roles =
                     all.stream().flatMap(user -> user.roles().stream()).collect(Collectors.toSet());
             read.strangers(roles)
-                    .forEach(rule -> LOGGER.warn("rule about a role that no user has: file={} {}", rights, rule));
+                    .forEach(rule -> LOGGER.warn("rule names a role that no user has: file={} {}", rights, rule));
             return read;
         } catch (IOException e) {
-            throw new IllegalArgumentException("rights file cannot be read: file=" + rights + " cause=" + e, e);
+            throw new IllegalArgumentException("permissions file cannot be read: file=" + rights + " cause=" + e, e);
         }
     }
 }

@@ -109,15 +109,15 @@ final class AccessReload implements AutoCloseable {
         String problem;
         try {
             putIntoForce(files.read(), trigger);
-            LOGGER.info("users and rights were read again: users={} rights={}", files.users(), files.rights());
+            LOGGER.info("users and permissions reloaded: users={} rights={}", files.users(), files.rights());
             return null;
         } catch (IllegalArgumentException e) {
             problem = e.getMessage();
         } catch (InterruptedException | ExecutionException | TimeoutException | RuntimeException e) {
             // The broker is stopping or has failed.
-            problem = "broker does not take them: cause=" + e;
+            problem = "broker did not apply them: cause=" + e;
         }
-        LOGGER.error("users and rights stay as they were: {}", problem);
+        LOGGER.error("reload failed, users and permissions are unchanged: {}", problem);
         return problem;
     }
 

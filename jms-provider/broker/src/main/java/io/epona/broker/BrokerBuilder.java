@@ -124,14 +124,14 @@ public final class BrokerBuilder {
             throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
         }
         if (transactions.timeoutMs() <= 0 || transactions.outcomeRetentionMs() <= 0) {
-            throw invalid("times of transactions must be positive: timeoutMs=" + transactions.timeoutMs()
+            throw invalid("transaction timeout and outcome retention must be positive: timeoutMs=" + transactions.timeoutMs()
                     + " outcomeRetentionMs=" + transactions.outcomeRetentionMs());
         }
         if (!usesTcp && vmName == null) {
             throw invalid("a broker without TCP needs a vmName");
         }
         if (!usesTcp && tls != null) {
-            throw invalid("a broker without TCP cannot speak TLS");
+            throw invalid("TLS requires TCP");
         }
         if (!isInMemory) {
             try {

@@ -54,7 +54,7 @@ public final class BrokerNode implements AutoCloseable {
         rehearse();
         try {
             while (serve()) {
-                LOGGER.info("node follows again");
+                LOGGER.info("node is a follower again");
             }
         } catch (BrokerStartException | RuntimeException | InterruptedException e) {
             fail(e);
@@ -70,7 +70,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             EponaBroker.builder().inMemory().port(0).start().close();
         } catch (BrokerStartException e) {
-            LOGGER.debug("no rehearsal: cause={}", e.getMessage());
+            LOGGER.debug("warm-up failed: cause={}", e.getMessage());
         }
     }
 

@@ -96,7 +96,7 @@ public final class EponaBroker implements AutoCloseable {
         SSLContext tls = settings.tls().isPresent() ? tls(settings.tls().get()) : null;
         if (settings.isDurable() && settings.durability() == Durability.MEMORY) {
             LOGGER.warn(
-                    "confirmations wait for nothing, a crash may take what was confirmed: directory={} durability={}",
+                    "confirmations do not wait for the disk, a crash can lose confirmed messages: directory={} durability={}",
                     settings.directory(),
                     settings.durability().label());
         }
@@ -131,14 +131,14 @@ public final class EponaBroker implements AutoCloseable {
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new BrokerStartException(
                     Reason.JOURNAL_DAMAGED,
-                    "broker cannot start from what its journal says: directory=" + settings.directory() + " cause="
+                    "broker cannot recover from its journal: directory=" + settings.directory() + " cause="
                             + e.getMessage(),
                     e);
         }
         if (isOpenUnsaid(settings)) {
             LOGGER.warn(
-                    "everybody who reaches this address may do everything: host={}."
-                            + " Give the broker users, or anonymous=true if that is meant",
+                    "authentication is disabled, any client that reaches this address has all permissions: host={}."
+                            + " Configure users, or set anonymous=true if this is intended",
                     settings.host());
         }
         listen(tls);
@@ -196,11 +196,11 @@ public final class EponaBroker implements AutoCloseable {
         if (file.isEmpty()) {
             if (settings.anonymous().equals(Optional.of(false))) {
                 throw new BrokerStartException(
-                        Reason.INVALID_SETTING, "nobody could connect: anonymous=false and no users file");
+                        Reason.INVALID_SETTING, "no client could connect: anonymous=false and no users file");
             } else if (settings.rights().isPresent()) {
                 throw new BrokerStartException(
                         Reason.INVALID_SETTING,
-                        "rights are for users, and there is no users file: rights="
+                        "a permissions file requires a users file: rights="
                                 + settings.rights().get());
             }
             return null;
@@ -315,7 +315,7 @@ public final class EponaBroker implements AutoCloseable {
      */
     public void reload() {
         if (access == null) {
-            throw new IllegalStateException("broker has no users, and nothing else is read again");
+            throw new IllegalStateException("nothing to reload: broker has no users file");
         }
         String problem = access.reload(AccessReload.BY_PROCESS);
         if (problem != null) {
@@ -359,10 +359,10 @@ public final class EponaBroker implements AutoCloseable {
             return;
         }
         if (cause instanceof LeadershipLostException) {
-            LOGGER.info("broker stops, another node of the cluster serves");
-            stopAside(ErrorCode.BROKER_CLOSING, "another node of the cluster serves");
+            LOGGER.info("broker is stopping, this node is no longer the leader");
+            stopAside(ErrorCode.BROKER_CLOSING, "this node is no longer the leader");
         } else {
-            LOGGER.error("broker failed, it stops: cause={}", cause.toString(), cause);
+            LOGGER.error("broker failed and is stopping: cause={}", cause.toString(), cause);
             stopAside(ErrorCode.JOURNAL_FAILED, "the broker failed");
         }
     }

@@ -60,7 +60,7 @@ final class NodeUsers implements AutoCloseable {
         try {
             users = files.read();
         } catch (IllegalArgumentException e) {
-            LOGGER.warn("node ignores invalid users or rights: {}", e.getMessage());
+            LOGGER.warn("node ignores invalid users or permissions: {}", e.getMessage());
         }
     }
 

@@ -184,7 +184,7 @@ public final class Administration implements RequestHandler {
                 : destinations.findQueue(name) == null;
         if (TemporaryDestinations.isTemporary(name)) {
             throw new RefusedException(
-                    ErrorCode.INVALID_DESTINATION, "name is one of temporary destinations: name=" + name);
+                    ErrorCode.INVALID_DESTINATION, "name is reserved for temporary destinations: name=" + name);
         }
         if (isNew) {
             connection.permissions().checkRoomFor(HeapSizes.ofDestination(name));
@@ -194,7 +194,7 @@ public final class Administration implements RequestHandler {
         } else if (kind == DestinationKind.TOPIC) {
             state.destinations().createTopic(name);
         } else {
-            throw new RefusedException(ErrorCode.INVALID_DESTINATION, "queue or topic? kind=" + kind);
+            throw new RefusedException(ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
         }
         if (isNew) {
             connection.permissions().note("created", "destination", scope(kind, name));

@@ -86,7 +86,7 @@ public final class Beginnings implements RequestHandler {
         answers.readOnly(connection, request, () -> {
             requireRight(connection, kind, destination);
             if (!isDurable) {
-                throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
+                throw new RefusedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
             }
             byte[] name = destination.getBytes(StandardCharsets.UTF_8);
             // The search includes everything sent before the request.
@@ -197,7 +197,7 @@ public final class Beginnings implements RequestHandler {
                     || !subscription.queue().awaitedHolders().all().isEmpty()) {
                 throw new RefusedException(
                         ErrorCode.SUBSCRIPTION_IN_USE,
-                        "close its consumers first: " + subscription.key().describe() + " consumers="
+                        "subscription is in use, close its consumers first: " + subscription.key().describe() + " consumers="
                                 + subscription.queue().consumerCount() + " inFlight="
                                 + subscription.queue().lockedCount());
             }
@@ -248,7 +248,7 @@ public final class Beginnings implements RequestHandler {
         if (found.size() == 1) {
             return found.get(0);
         }
-        String reason = found.isEmpty() ? "no such subscription: " : "several clients have one, name the client: ";
+        String reason = found.isEmpty() ? "no such subscription: " : "subscription name is ambiguous, specify the client id: ";
         throw new RefusedException(
                 ErrorCode.NO_SUCH_SUBSCRIPTION, reason + "clientId=" + clientId + " subscription=" + name);
     }

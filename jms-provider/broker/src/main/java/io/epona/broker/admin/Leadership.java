@@ -34,7 +34,7 @@ public final class Leadership {
         } else if (term < self.term() || self.role() != ClusterView.Role.LEADER) {
             return false;
         } else if (!view.canStop(view.node())) {
-            throw rejection("leader cannot step down, the other nodes are no quorum: leader=" + view.node()
+            throw rejection("leader cannot step down, the other nodes do not form a quorum: leader=" + view.node()
                     + " healthyFollowers=" + (view.healthyCount() - 1) + " quorum=" + view.quorum());
         }
         return true;

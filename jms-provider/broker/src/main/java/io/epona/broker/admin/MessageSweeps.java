@@ -129,10 +129,10 @@ final class MessageSweeps {
         MessageQueue queue = requireQueue(sweep.queue());
         if (sweep.target() != null && requireQueue(sweep.target()) == queue) {
             throw new RefusedException(
-                    ErrorCode.INVALID_DESTINATION, "messages are there already: queue=" + sweep.queue());
+                    ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + sweep.queue());
         }
         if (pending.size() + waitingCount >= PENDING_LIMIT) {
-            throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, "too many requests wait: limit=" + PENDING_LIMIT);
+            throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
         long last = sweep.place().lastMessage() == 0
                 ? state.publisher().lastNumber()

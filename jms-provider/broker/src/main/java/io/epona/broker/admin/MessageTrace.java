@@ -176,7 +176,7 @@ final class MessageTrace {
             } else if (record.type() == MessageAddedDecoder.TEMPLATE_ID) {
                 tell("stored", destination(), encoded.isDelayed() ? "due=" + time(encoded.dueMs()) : "");
             } else {
-                tell("kept", destination(), "came earlier than the log goes back");
+                tell("kept", destination(), "sent before the start of the retained log");
             }
         } else if (!isReplayed && replayed.valueOf(encoded) != null) {
             // A subscription's copy keeps the number.
@@ -230,7 +230,7 @@ final class MessageTrace {
         String reasons = "acknowledged, expired, moved or removed";
         boolean isRemembered = queue == null || deliveries.isTraced(queue);
         return isRemembered
-                ? reasons + "; who got it is forgotten"
+                ? reasons + "; the delivery trace is no longer available"
                 : reasons + "; for more: epona destinations set "
                         + queue.fullName().uri() + " trace=on";
     }

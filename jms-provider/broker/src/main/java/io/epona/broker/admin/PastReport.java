@@ -64,7 +64,7 @@ final class PastReport implements Report {
         Search search = after == 0 ? begin(about) : searches.take(after);
         if (search == null || search.past().isLost()) {
             throw new RefusedException(
-                    ErrorCode.ILLEGAL_STATE, "search was interrupted, begin it again: about=" + about);
+                    ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
         }
         try {
             search.past().refill(PIECE_LENGTH);
@@ -81,7 +81,7 @@ final class PastReport implements Report {
 
     private Search begin(String about) throws RefusedException {
         if (!isDurable) {
-            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
+            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         String[] words = about.split(" ", WORDS);
         try {
@@ -94,7 +94,7 @@ final class PastReport implements Report {
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "not a destination or *, two times in ms and a selector: about=\"" + about + '"');
+                    "expected a destination or *, two times in ms and a selector: about=\"" + about + '"');
         }
     }
 

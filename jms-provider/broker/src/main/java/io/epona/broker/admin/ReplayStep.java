@@ -71,7 +71,7 @@ final class ReplayStep implements Throttle.Waiter {
         isOver = true;
         if (isAwaited()) {
             refuse(new RefusedException(
-                    ErrorCode.ILLEGAL_STATE, "somebody else goes on with this replay: replay=" + wanted.replay()));
+                    ErrorCode.ILLEGAL_STATE, "another request has taken over this replay: replay=" + wanted.replay()));
         }
     }
 

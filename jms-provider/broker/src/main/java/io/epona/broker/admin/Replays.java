@@ -148,11 +148,11 @@ public final class Replays implements RequestHandler {
         if (TemporaryDestinations.isTemporary(name) || TemporaryDestinations.isTemporary(wanted.target())) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "temporary destinations have no replay: source=" + wanted.source() + " target=" + wanted.target());
+                    "temporary destinations do not support replay: source=" + wanted.source() + " target=" + wanted.target());
         }
         if (isTopic && NamePattern.isPattern(name)) {
             throw new RefusedException(
-                    ErrorCode.INVALID_DESTINATION, "a pattern of topics has no messages, name a topic: topic=" + name);
+                    ErrorCode.INVALID_DESTINATION, "cannot replay a topic wildcard, specify a topic: topic=" + name);
         }
         boolean isKnown = isTopic
                 ? means.state().destinations().findTopic(name) != null
@@ -174,7 +174,7 @@ public final class Replays implements RequestHandler {
             throws RefusedException {
         long nowMs = clock.time();
         if (!isDurable) {
-            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
+            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         requirePast("from", wanted.fromMs(), nowMs);
         requirePast("to", wanted.toMs(), nowMs);
@@ -273,14 +273,14 @@ public final class Replays implements RequestHandler {
         if (!isKnown(wanted.replay())) {
             throw new RefusedException(
                     ErrorCode.ILLEGAL_STATE,
-                    "no such replay, or it was left alone for too long; begin another: replay=" + wanted.replay());
+                    "no such replay, or it has expired; start a new one: replay=" + wanted.replay());
         }
         ReplayStep former = steps.remove(wanted.replay());
         if (former != null) {
             former.giveWay();
         }
         if (steps.size() >= LIMIT) {
-            throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, "too many replays at a time: limit=" + LIMIT);
+            throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
         }
         producers.abandon(wanted.replay(), clock.time());
         producers.abandon(endOf(wanted.replay()), clock.time());

@@ -94,7 +94,7 @@ public final class ScheduleRequests implements RequestHandler {
             return parse(cron, zone);
         });
         if (line.needsEffectsVersion7() && !state.effects().format().allows(CRON_VERSION)) {
-            throw refused("cron line is not understood by all nodes, upgrade them first: cron=\"" + cron + '"');
+            throw refused("cron expression is not supported by all nodes, upgrade them first: cron=\"" + cron + '"');
         }
         state.destinations().target(destination, isForQueue, connection.permissions());
         long number = state.publisher().takeNumber();
@@ -122,7 +122,7 @@ public final class ScheduleRequests implements RequestHandler {
                 || TemporaryDestinations.isTemporary(scope.name())
                 || kind == DestinationKind.TOPIC && NamePattern.isPattern(scope.name())) {
             throw new RefusedException(
-                    ErrorCode.INVALID_DESTINATION, "nothing can be sent there on a schedule: destination=" + scope);
+                    ErrorCode.INVALID_DESTINATION, "invalid destination for a schedule: destination=" + scope);
         } else if (timetable.schedules().find(name) != null) {
             throw refused("schedule exists, delete it first: name=" + name);
         } else if (timetable.schedules().all().size() >= LIMIT) {

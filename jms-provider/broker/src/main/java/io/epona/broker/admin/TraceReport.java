@@ -38,12 +38,12 @@ final class TraceReport implements Report {
     @Override
     public void fill(Sheet sheet, String about, long after) throws RefusedException {
         if (!isDurable) {
-            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker in memory keeps no messages of the past");
+            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         MessageTrace trace = after == 0 ? new MessageTrace(log, destinations, deliveries, about) : searches.take(after);
         if (trace == null || trace.isLost()) {
             throw new RefusedException(
-                    ErrorCode.ILLEGAL_STATE, "search was interrupted, begin it again: messageId=" + about);
+                    ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);
         }
         try {
             trace.read(PIECE_LENGTH, sheet);

@@ -20,11 +20,11 @@ public final class KnownValue {
             value = field.get();
         } catch (IllegalArgumentException e) {
             throw (ViolationException)
-                    new ViolationException(ErrorCode.MALFORMED_FRAME, "value of an enumeration is not known")
+                    new ViolationException(ErrorCode.MALFORMED_FRAME, "unknown enum value")
                             .initCause(e);
         }
         if (value == nullValue) {
-            throw new ViolationException(ErrorCode.MALFORMED_FRAME, "value of an enumeration is missing");
+            throw new ViolationException(ErrorCode.MALFORMED_FRAME, "missing enum value");
         }
         return value;
     }

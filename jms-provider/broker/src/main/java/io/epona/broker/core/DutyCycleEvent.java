@@ -12,7 +12,7 @@ import jdk.jfr.Threshold;
 @Name("epona.DutyCycle")
 @Label("Duty Cycle")
 @Category("Epona")
-@Description("The event loop took long to hand out messages and answers, and everybody waited for it")
+@Description("A long duty cycle of the event loop delayed deliveries and responses for all clients")
 @StackTrace(false)
 @Threshold("20 ms")
 final class DutyCycleEvent extends Event {

@@ -55,7 +55,7 @@ final class FormerHolders {
                 // restart awaits it too.
                 if (!connections.isAttached(connection, queue)) {
                     LOGGER.info(
-                            "consumer not seen again since the restart: client={} queue={}", connection, queue.name());
+                            "consumer did not resume after the restart: client={} queue={}", connection, queue.name());
                     effects.consumersDetached(connection, queue.number());
                     queue.withhold(0, effects.lastPosition());
                 }

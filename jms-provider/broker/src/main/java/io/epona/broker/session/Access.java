@@ -47,7 +47,7 @@ public final class Access {
      */
     public void reload(Consumer<String> onEnd) throws RefusedException {
         if (reloader == null) {
-            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "broker has no users, and nothing else is read again");
+            throw new RefusedException(ErrorCode.ILLEGAL_STATE, "nothing to reload: broker has no users file");
         }
         reloader.accept(onEnd);
     }

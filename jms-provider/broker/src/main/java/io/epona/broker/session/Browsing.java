@@ -52,7 +52,7 @@ public final class Browsing {
         MessageQueue queue = state.destinations().queue(request.queue(), connection.permissions());
         if (pending.size() >= PENDING_LIMIT) {
             throw new RefusedException(
-                    ErrorCode.RESOURCES_EXHAUSTED, "too many browse requests wait: limit=" + PENDING_LIMIT);
+                    ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
         long last = request.lastMessage() == 0 ? state.publisher().lastNumber() : request.lastMessage();
         QueueWalk walk = new QueueWalk(queue, last, request.priority(), request.afterMessage());

@@ -278,7 +278,7 @@ public final class ClientRequests {
         if (count > Protocol.MAX_GROUP_COUNT) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "too many deliveries held in one frame: count=" + count + " limit=" + Protocol.MAX_GROUP_COUNT);
+                    "too many deliveries claimed in one frame: count=" + count + " limit=" + Protocol.MAX_GROUP_COUNT);
         }
     }
 

@@ -124,15 +124,15 @@ public final class Connection {
         User former = permissions.user();
         User now = former == null ? null : users.user(former.name());
         if (former != null && now == null) {
-            return "user is gone: user=" + former.name();
+            return "user was removed: user=" + former.name();
         }
         boolean mayStillSend = permissions.change(now);
         sessions.values().forEach(session -> session.sendPipeline().onPermissionsChanged());
         if (consumers.dropAll(queue -> !permissions.has(Right.RECEIVE, Permissions.scopeOf(queue)))) {
-            return "consumers are not allowed any more: user=" + permissions.who();
+            return "receive permission was revoked: user=" + permissions.who();
         }
         if (!mayStillSend) {
-            return "sends are not allowed any more: user=" + permissions.who();
+            return "send permission was revoked: user=" + permissions.who();
         }
         return former == null || now.hasPasswordOf(former) ? null : "password was changed: user=" + now.name();
     }

@@ -163,7 +163,7 @@ public final class Connections implements Recorded {
 
     private void giveUp(Connection connection) {
         if (connection.peer() == null && byId.get(connection.id()) == connection) {
-            LOGGER.info("connection given up: client={}", connection.name());
+            LOGGER.info("connection abandoned after the resume grace period: client={}", connection.name());
             end(connection, false);
         }
     }

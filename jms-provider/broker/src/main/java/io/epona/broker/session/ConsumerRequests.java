@@ -105,7 +105,7 @@ public final class ConsumerRequests {
         if (nextDeliveryId > MAX_DELIVERY_ID) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "no client has had so many deliveries: consumer=" + request.consumer() + " nextDeliveryId="
+                    "delivery id is out of range: consumer=" + request.consumer() + " nextDeliveryId="
                             + nextDeliveryId);
         }
         consumer.reopen(nextDeliveryId);
@@ -125,7 +125,7 @@ public final class ConsumerRequests {
         if (count > Protocol.MAX_IN_FLIGHT) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "too much is held: consumer=" + request.consumer() + " count=" + count + " limit="
+                    "too many unacknowledged deliveries: consumer=" + request.consumer() + " count=" + count + " limit="
                             + Protocol.MAX_IN_FLIGHT);
         }
         return count;
@@ -295,7 +295,7 @@ public final class ConsumerRequests {
         if (request.kind().from() != Beginning.NOW) {
             throw new RefusedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "consumers of a queue share what is in it, so that none can begin elsewhere: queue="
+                    "queue consumers cannot have a start position: queue="
                             + request.destination() + " remedy=\"epona messages replay\"");
         }
     }
@@ -320,7 +320,7 @@ public final class ConsumerRequests {
         if (known != null && known.terms().isShared() != isShared) {
             throw new RefusedException(
                     ErrorCode.SUBSCRIPTION_MISMATCH,
-                    "durable subscription is of the other kind: " + key.describe() + " shared="
+                    "durable subscription exists with a different shared flag: " + key.describe() + " shared="
                             + known.terms().isShared());
         }
         boolean isSame = known != null

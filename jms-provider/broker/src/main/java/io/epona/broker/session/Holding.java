@@ -67,16 +67,16 @@ final class Holding {
     boolean name(long deliveryId, long messageNumber) {
         if (left == 0) {
             throw new ViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "more is held than was said: consumer=" + consumer.number());
+                    ErrorCode.PROTOCOL_VIOLATION, "more deliveries claimed than announced: consumer=" + consumer.number());
         } else if (deliveryId <= namedTo) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "deliveries held are not in order: consumer=" + consumer.number() + " deliveryId=" + deliveryId);
+                    "claimed deliveries are not in order: consumer=" + consumer.number() + " deliveryId=" + deliveryId);
         }
         if (deliveryId >= nextId) {
             throw new ViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "delivery held is yet to come: consumer=" + consumer.number() + " deliveryId=" + deliveryId
+                    "claimed delivery has not been made yet: consumer=" + consumer.number() + " deliveryId=" + deliveryId
                             + " nextDeliveryId=" + nextId);
         }
         consumer.putBackAny(namedTo + 1, deliveryId - 1);

@@ -37,7 +37,7 @@ final class Introduction {
     void onAuthenticate(AuthenticateDecoder frame) {
         checkSpeech(frame.magic(), frame.protocolVersion());
         if (exchange != null) {
-            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "one user on one socket, and no other");
+            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
         }
         if (!access.users().isConfigured()) {
             throw new ViolationException(
@@ -72,7 +72,7 @@ final class Introduction {
 
     Verdict onProof(ProofDecoder frame) {
         if (exchange == null || isProven) {
-            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "nobody has asked for a proof");
+            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "unexpected SCRAM proof");
         }
         String signature;
         try {
@@ -97,7 +97,7 @@ final class Introduction {
      */
     User user() {
         if (exchange != null && !isProven) {
-            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "Hello before the proof");
+            throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "Hello before authentication is complete");
         }
         return exchange == null ? namedUser() : provenUser();
     }
@@ -124,7 +124,7 @@ final class Introduction {
             throw names.isEmpty()
                     ? new ViolationException(ErrorCode.AUTHENTICATION_REQUIRED, "connect with user and password")
                     : new ViolationException(
-                            ErrorCode.AUTHENTICATION_FAILED, "certificate is no user's: names=" + names);
+                            ErrorCode.AUTHENTICATION_FAILED, "certificate matches no user: names=" + names);
         }
         return named;
     }

@@ -21,7 +21,7 @@ final class Loading {
         ClientConsumer source = connection.consumers().find(sourceNumber);
         ClientConsumer loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);
         if (loaded == null) {
-            String what = "nothing to load into: session=" + session + " consumer=" + number;
+            String what = "cannot load deliveries, session or consumer is not available: session=" + session + " consumer=" + number;
             answers.refuse(connection, request, ErrorCode.CLOSED, what);
             return;
         }

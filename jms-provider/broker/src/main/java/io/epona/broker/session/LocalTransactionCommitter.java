@@ -58,7 +58,7 @@ final class LocalTransactionCommitter {
             confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "sends are missing: " + counts);
         } else if (transaction.goneTarget() != null) {
             String gone = transaction.goneTarget().describe();
-            confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send is gone: " + gone);
+            confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
         } else if (!throttle.hasRoomFor(transaction.memoryLength())) {
             confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
         } else {

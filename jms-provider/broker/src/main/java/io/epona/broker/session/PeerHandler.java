@@ -136,7 +136,7 @@ public final class PeerHandler {
     /** Stops the broker if a group of records is half written, because the next record would appear to complete it. */
     private void checkGroups(RuntimeException cause) {
         if (effects.isGroupOpen()) {
-            throw new IllegalStateException("group of effects has no end", cause);
+            throw new IllegalStateException("group of effects is incomplete", cause);
         }
     }
 
@@ -264,7 +264,7 @@ public final class PeerHandler {
                 noteRefusal(reason);
             }
             LOGGER.warn(
-                    "connection refused or ended: peer={} code={} reason={}",
+                    "connection rejected or closed: peer={} code={} reason={}",
                     peer.remoteAddress(),
                     code.label(),
                     reason);

@@ -96,7 +96,7 @@ final class SessionConfirmer implements Confirmations.Listener {
             confirm(effects.confirmablePosition(), sequence, creditBytes);
         } else {
             afterDurable(
-                    peer -> frames.sendRejected(peer, number, sequence, rejection, "refused before, and repeated"));
+                    peer -> frames.sendRejected(peer, number, sequence, rejection, "duplicate of a rejected request"));
             credit.giveBack(creditBytes);
         }
     }

@@ -13,7 +13,7 @@ import jdk.jfr.Timestamp;
 @Label("Slow Consumer")
 @Category("Epona")
 @Description(
-        "A consumer has messages and has not acknowledged any for 30 seconds, while others wait; told with each heartbeat")
+        "A consumer has not acknowledged any of its messages for 30 seconds while others wait; emitted with each heartbeat")
 @StackTrace(false)
 final class SlowConsumerEvent extends Event {
     @Label("Destination")

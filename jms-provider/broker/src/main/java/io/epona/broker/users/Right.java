@@ -27,7 +27,7 @@ public enum Right {
         return Arrays.stream(values())
                 .filter(right -> right.label().equals(label))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no such right: right=" + label + " allowed="
+                .orElseThrow(() -> new IllegalArgumentException("no such permission: right=" + label + " allowed="
                         + Arrays.stream(values()).map(Right::label).collect(Collectors.joining(","))));
     }
 }

@@ -55,7 +55,7 @@ public final class Rights {
                 rules.add(parse(number, text));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "rights file not understood: file=" + file + " line=" + number + " reason=" + e.getMessage(),
+                        "invalid permissions file: file=" + file + " line=" + number + " reason=" + e.getMessage(),
                         e);
             }
         }
@@ -66,7 +66,7 @@ public final class Rights {
         List<String> words = words(text);
         if (words.size() < MIN_WORDS) {
             throw new IllegalArgumentException(
-                    "a line must be allow or deny, roles, rights and destinations, with spaces between them: words="
+                    "expected allow or deny, roles, permissions and destinations, separated by spaces: words="
                             + words.size());
         }
         boolean isAllowing = words.get(0).equals("allow");
@@ -110,7 +110,7 @@ public final class Rights {
             roles.add(role);
         }
         if (!isAllowing && roles.contains(User.ADMIN)) {
-            throw new IllegalArgumentException("who has this role may do everything: role=" + User.ADMIN);
+            throw new IllegalArgumentException("role has all permissions and cannot be denied: role=" + User.ADMIN);
         }
         return roles;
     }
@@ -128,11 +128,11 @@ public final class Rights {
 
     private static Rule.Place place(Scope scope, Set<Right> rights) {
         if (scope == Scope.BROKER && !rights.contains(Right.ADMINISTER)) {
-            throw new IllegalArgumentException("the broker as a whole can be administered only: rights=" + rights);
+            throw new IllegalArgumentException("only the administer permission applies to the broker: rights=" + rights);
         }
         for (String word : Wildcards.words(scope.name())) {
             if (word.length() > 1 && (word.contains(Wildcards.ONE_WORD) || word.contains(Wildcards.ANY_WORDS))) {
-                throw new IllegalArgumentException("* and # stand for whole words between dots: word=" + word);
+                throw new IllegalArgumentException("wildcards * and # must be whole words between dots: word=" + word);
             }
         }
         return new Rule.Place(scope.kind(), NamePattern.of(scope.name()));

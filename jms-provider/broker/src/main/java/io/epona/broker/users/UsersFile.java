@@ -46,11 +46,11 @@ public final class UsersFile {
             try {
                 User user = parse(line.strip());
                 if (users.put(user.name(), user) != null) {
-                    throw new IllegalArgumentException("user is there twice: name=" + user.name());
+                    throw new IllegalArgumentException("duplicate user: name=" + user.name());
                 }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "users file not understood: file=" + file + " line=" + number + " reason=" + e.getMessage(), e);
+                        "invalid users file: file=" + file + " line=" + number + " reason=" + e.getMessage(), e);
             }
         }
         return List.copyOf(users.values());
@@ -60,7 +60,7 @@ public final class UsersFile {
         String[] columns = line.split("\\s+");
         if (columns.length != COLUMNS) {
             throw new IllegalArgumentException(
-                    "a line must be name, verifier and roles, with spaces between them: columns=" + columns.length);
+                    "expected name, verifier and roles, separated by spaces: columns=" + columns.length);
         }
         Set<String> roles = columns[2].equals(NO_ROLES) ? Set.of() : new TreeSet<>(List.of(columns[2].split(",", -1)));
         return new User(columns[0], ScramVerifier.parse(columns[1]), roles);

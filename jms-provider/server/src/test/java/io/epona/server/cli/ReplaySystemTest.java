@@ -144,7 +144,7 @@ class ReplaySystemTest {
         run("subscriptions", "create", "named", "topic://prices", "--client-id", "other");
         fails(
                 ExitCode.FAILED,
-                "several clients have one, name the client",
+                "subscription name is ambiguous, specify the client id",
                 "subscriptions",
                 "seek",
                 "named",

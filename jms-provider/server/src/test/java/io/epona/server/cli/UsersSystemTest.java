@@ -125,7 +125,7 @@ class UsersSystemTest {
             as("ops", url, "destinations", "delete", "queue://r", "--force");
             Files.move(audit, directory.resolve("audit.1"));
             broker.hangUp();
-            broker.awaitLog("users and rights were read again", 1);
+            broker.awaitLog("users and permissions reloaded", 1);
             as("ops", url, "reload");
             assertEquals(0, broker.terminate());
             assertFalse(broker.err().toString().contains("logged in"), "in the file alone");
@@ -184,7 +184,7 @@ class UsersSystemTest {
 
             Files.writeString(rights, "allow * all queue://#\n");
             broker.hangUp();
-            broker.awaitLog("users and rights were read again", 2);
+            broker.awaitLog("users and permissions reloaded", 2);
             assertEquals(
                     0, as("alice", url, "send", "queue://q", "--count", "1").exitCode());
             assertEquals(0, broker.terminate());

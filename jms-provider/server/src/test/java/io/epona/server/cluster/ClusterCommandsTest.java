@@ -73,7 +73,7 @@ class ClusterCommandsTest {
             assertEquals(503, nodes.ask(1, "POST", STEP_DOWN, null).statusCode(), "follower");
             nodes.stop(0);
 
-            assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes are no quorum");
+            assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
             assertEquals(409, nodes.ask(2, "POST", STEP_DOWN, null).statusCode());
             assertRun(cluster(nodes.uri(), "status"), 0, "node 2 leads");
         }

@@ -108,7 +108,7 @@ class ConsoleTest {
                     "/api/destinations/set?property=retentionMs&value=3600000&destination=" + encoded("queue://other"));
             String refusal = rig.ask("POST", "/api/messages/replay?queue=other&from=-1h", null)
                     .body();
-            assertTrue(refusal.contains("broker in memory keeps no messages of the past"), refusal);
+            assertTrue(refusal.contains("in-memory broker keeps no history"), refusal);
             ask(rig, "POST", "/api/destinations/pause?who=receivers&reason=x&destination=" + encoded("queue://other"));
             ask(rig, "POST", "/api/destinations/resume?destination=" + encoded("queue://other"));
             assertEquals(

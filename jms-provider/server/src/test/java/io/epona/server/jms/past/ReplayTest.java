@@ -295,12 +295,12 @@ class ReplayTest extends SmallSegmentsTest {
         refuses("time is not in the past: to=", Replay.ofQueue("orders", start).until(future));
         refuses("replay ends before it begins", Replay.ofQueue("orders", start).until(start.minusSeconds(1)));
         refuses("no such destination: name=queue://nobody", Replay.ofQueue("nobody", start));
-        refuses("a pattern of topics has no messages", Replay.ofTopic("prices.*", start, "again"));
+        refuses("cannot replay a topic wildcard", Replay.ofTopic("prices.*", start, "again"));
         refuses("no such queue: name=nowhere", Replay.ofQueue("orders", start).into("nowhere"));
         refuses("EPONA-3004", Replay.ofQueue("orders", start).selecting("index ="));
         String temporary = session.createTemporaryQueue().getQueueName();
         refuses(
-                "temporary destinations have no replay",
+                "temporary destinations do not support replay",
                 Replay.ofQueue("orders", start).into(temporary));
         JMSException unknown = assertThrows(
                 JMSException.class, () -> admin.continueReplay(Replay.ofQueue("orders", start), 7, count -> {}));
@@ -310,7 +310,7 @@ class ReplayTest extends SmallSegmentsTest {
             other.createQueue("orders");
             JMSException e =
                     assertThrows(JMSException.class, () -> other.replay(Replay.ofQueue("orders", start), count -> {}));
-            assertTrue(e.getMessage().contains("broker in memory"), e.getMessage());
+            assertTrue(e.getMessage().contains("in-memory broker"), e.getMessage());
         }
         assertNull(session.createConsumer(session.createQueue("orders")).receiveNoWait());
     }

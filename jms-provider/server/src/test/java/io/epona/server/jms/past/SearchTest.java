@@ -114,7 +114,7 @@ class SearchTest extends SmallSegmentsTest {
         assertEquals(List.of(), find("messageId", "* 0 " + (nowMs() - 3_600_000) + " "));
         assertEquals(List.of(), find("messageId", "* " + (nowMs() + 3_600_000) + " 0 "));
         JMSException e = assertThrows(JMSException.class, () -> find("messageId", "orders"));
-        assertTrue(e.getMessage().contains("not a destination or *"), e.getMessage());
+        assertTrue(e.getMessage().contains("expected a destination or *"), e.getMessage());
     }
 
     @Test
@@ -178,7 +178,7 @@ class SearchTest extends SmallSegmentsTest {
         assertEquals(
                 events.stream().filter(event -> !event.startsWith("delivered")).toList(), trace(id));
         assertTrue(
-                reasons(id).get(0).endsWith("who got it is forgotten"),
+                reasons(id).get(0).endsWith("the delivery trace is no longer available"),
                 reasons(id).get(0));
         assertEquals(List.of(), trace("ID:unknown"));
     }
