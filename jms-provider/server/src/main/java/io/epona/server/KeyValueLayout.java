@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
-/** One line an event: {@code time=… level=info logger=Broker thread=main message="…"}; a stack trace follows its line. */
+/**
+ * Formats each log event as one line, {@code time=… level=info logger=Broker thread=main message="…"}, followed by its
+ * stack trace if it has one.
+ */
 final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
     @Override
     public String doLayout(ILoggingEvent event) {
@@ -31,7 +34,7 @@ final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
         return value.matches("[\\w.:/-]+") ? value : '"' + escaped(value) + '"';
     }
 
-    /** Line breaks would let what a client sends forge log lines. */
+    /** Line breaks are escaped, because client input could otherwise forge log lines. */
     private static String escaped(String text) {
         return text.replace("\\", "\\\\")
                 .replace("\"", "\\\"")

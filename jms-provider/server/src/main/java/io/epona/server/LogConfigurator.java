@@ -24,25 +24,25 @@ import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log to standard error, a line of key=value pairs an event. Configured in code because reading a
- * configuration file takes about as long as the rest of the start.
+ * Configures logging to standard error, with one line of key=value pairs per event. This is done in code, because
+ * parsing a Logback configuration file would double the startup time.
  */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
-    /** What is logged, from nothing but errors to everything. */
+    /** The log levels, from least to most verbose. */
     public enum LogLevel {
-        /** Only what failed. */
+        /** Failures only. */
         ERROR,
-        /** And what may need attention. */
+        /** Adds conditions that may need attention. */
         WARN,
-        /** And what happens rarely. */
+        /** Adds infrequent events. */
         INFO,
-        /** And what helps to find a fault. */
+        /** Adds diagnostic detail. */
         DEBUG,
-        /** And everything else. */
+        /** Logs everything. */
         TRACE
     }
 
-    /** Made by the logging library. */
+    /** Called by Logback. */
     public LogConfigurator() {}
 
     private static Encoder<ILoggingEvent> encoder(LoggerContext context) {
@@ -70,14 +70,14 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Has the audit log written, to where the other log goes. */
+    /** Enables the audit log, and writes it to the main log. */
     public static void audit() {
         ((Logger) LoggerFactory.getLogger(Audit.LOGGER_NAME)).setLevel(Level.INFO);
     }
 
     /**
-     * Has the audit log written to the end of a file of its own. Done again, it opens the file anew, as is needed when that was
-     * renamed.
+     * Enables the audit log, and appends it to a separate file. Calling this again reopens the file, as log rotation
+     * requires.
      *
      * @throws IOException if the file cannot be written
      */
@@ -92,7 +92,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         appender.start();
         List<Appender<ILoggingEvent>> former = new ArrayList<>();
         logger.iteratorForAppenders().forEachRemaining(former::add);
-        // First the new one, so that no line is lost.
+        // Attach the new appender before detaching the old one, so that no line is lost.
         logger.addAppender(appender);
         for (Appender<ILoggingEvent> old : former) {
             logger.detachAppender(old);
@@ -102,7 +102,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         audit();
     }
 
-    /** Sets what is logged from now on. */
+    /** Sets the level of Epona's loggers. */
     public static void setLevel(LogLevel level) {
         Logger epona = (Logger) LoggerFactory.getLogger("io.epona");
         epona.setLevel(Level.valueOf(level.name().toLowerCase(Locale.ROOT)));

@@ -5,11 +5,12 @@ import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import ch.qos.logback.core.CoreConstants;
 
 /**
- * Logback with {@link LogConfigurator}, which it need not search for: that takes a tenth of the time in which a broker starts.
- * The launcher names it in the property {@code slf4j.provider}; without that Logback finds the same configuration by itself.
+ * Starts Logback with {@link LogConfigurator} directly, because the service lookup takes a tenth of the broker's
+ * startup time. The launcher selects this provider with the property {@code slf4j.provider}; without it, Logback finds
+ * the same configuration by lookup.
  */
 public final class LogProvider extends LogbackServiceProvider {
-    /** Made by SLF4J. */
+    /** Called by SLF4J. */
     public LogProvider() {}
 
     @Override

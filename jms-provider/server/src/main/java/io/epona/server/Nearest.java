@@ -5,13 +5,13 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what a mistyped word was probably meant to be. */
+/** Suggests a correction for a misspelt word, if a candidate is close enough. */
 public final class Nearest {
     private static final int MAX_DISTANCE = 2;
 
     private Nearest() {}
 
-    /** The candidate that is at most two edits away from the word, the nearest if there are several. */
+    /** Returns the closest candidate within an edit distance of two. */
     public static Optional<String> to(String word, Collection<String> candidates) {
         return candidates.stream()
                 .filter(candidate -> distance(candidate, word) <= MAX_DISTANCE)

@@ -12,7 +12,7 @@ public final class Version {
 
     private Version() {}
 
-    /** The version that the build wrote into the jar, such as {@code 0.1.0}, without the mark of a development build. */
+    /** Returns the version recorded in the jar, such as {@code 0.1.0}, without the suffix {@code -SNAPSHOT}. */
     public static String text() {
         Properties properties = new Properties();
         try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {

@@ -1,5 +1,2 @@
-/**
- * The process around the broker: what it is called and how it logs. The commands are in {@link io.epona.server.cli}, the
- * showcase is in {@link io.epona.demo}.
- */
+/** The broker process: its version and logging setup. The commands are in {@link io.epona.server.cli}. */
 package io.epona.server;

@@ -6,11 +6,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Makes certificates to try TLS with. */
+/** {@code epona certificate}: generates test certificates for TLS. */
 @Command(
         name = "certificate",
         sortOptions = false,
-        description = "Makes certificates to try TLS with.",
+        description = "Generate test certificates for TLS.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = CertificateCreateCommand.class)
@@ -20,6 +20,6 @@ public final class CertificateCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? create");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: create");
     }
 }

@@ -18,17 +18,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Makes an authority, a certificate for the broker, and some for clients. */
+/** Creates a test CA, a broker certificate and client certificates. */
 @Command(
         name = "create",
         sortOptions = false,
         description = {
-            "Makes a test authority, a certificate for the broker's host, and one for each client, and says how to use them.",
-            "An authority that is in the directory is used again; the certificates are replaced."
+            "Create a test CA, a broker certificate and client certificates, and print the settings that use them.",
+            "Reuses an existing CA in the directory, and overwrites existing certificates."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the files are there", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:certificates created", "1:failed", "2:usage error"})
 final class CertificateCreateCommand implements Callable<Integer> {
     private static final String BROKER = "broker";
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_.:*-]{1,253}");
@@ -41,27 +41,27 @@ final class CertificateCreateCommand implements Callable<Integer> {
             names = "--directory",
             paramLabel = "DIR",
             defaultValue = "certificates",
-            description = "Where to put them (default: ${DEFAULT-VALUE}).")
+            description = "Output directory (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
     @Option(
             names = "--host",
             paramLabel = "NAME",
-            description = "A name or address by which clients reach the broker, beside those of this machine alone.")
+            description = "Host name or IP address of the broker, in addition to localhost; may be repeated.")
     private List<String> hosts = List.of();
 
     @Option(
             names = "--client",
             paramLabel = "NAME",
             defaultValue = "client",
-            description = "A user who gets a certificate (default: ${DEFAULT-VALUE}).")
+            description = "User to issue a client certificate to; may be repeated (default: ${DEFAULT-VALUE}).")
     private List<String> clients;
 
     @Option(
             names = "--days",
             paramLabel = "N",
             defaultValue = "365",
-            description = "How long the certificates are valid (default: ${DEFAULT-VALUE}).")
+            description = "Validity period in days (default: ${DEFAULT-VALUE}).")
     private int days;
 
     @Override
@@ -69,7 +69,7 @@ final class CertificateCreateCommand implements Callable<Integer> {
         check("host", hosts, HOST);
         check("client", clients, CLIENT);
         if (days < 1 || clients.contains(BROKER) || clients.contains(TestAuthority.NAME)) {
-            String reason = days < 1 ? "days must be 1 or more: days=" + days : "name is taken: client=" + clients;
+            String reason = days < 1 ? "days must be 1 or more: days=" + days : "name is reserved: client=" + clients;
             throw new CommandException(ExitCode.USAGE, reason, null);
         }
         Set<String> names = new LinkedHashSet<>(hosts);
@@ -100,7 +100,7 @@ final class CertificateCreateCommand implements Callable<Integer> {
         }
     }
 
-    /** As configurations and URIs take it on every system. */
+    /** Uses forward slashes, which configuration files and URIs accept on every platform. */
     private static String text(Path file) {
         return file.toString().replace('\\', '/');
     }

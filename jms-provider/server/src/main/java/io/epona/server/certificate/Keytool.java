@@ -7,16 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The JDK's program that makes keys and certificates. Every Java runtime has it, but none lets a program call it. */
+/**
+ * Runs the JDK's {@code keytool}. Every Java runtime includes it, but there is no public API for creating certificates.
+ */
 final class Keytool {
-    /** The stores are protected by their files' permissions; keytool wants a password all the same. */
+    /** File permissions protect the key stores, but keytool requires a password anyway. */
     static final String PASSWORD = "changeit";
 
     private static final long TIMEOUT_S = 60;
 
     private Keytool() {}
 
-    /** Makes a key pair with its certificate in a store, which is made if it is not there. Blocks for a second or so. */
+    /** Generates a key pair and certificate in a key store, which is created if missing. Blocks for about a second. */
     static void makeKey(Path store, String alias, String subject, int days, String... more)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(

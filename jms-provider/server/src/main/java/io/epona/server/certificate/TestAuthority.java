@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * An authority for tests in a directory: {@code authority.p12} issues certificates, {@code authority.pem} is what others
- * trust. Whatever it issues is a PEM file with the certificate, that of the authority, and the private key. Files with
- * keys are the owner's alone.
+ * A certificate authority for testing, stored in a directory: {@code authority.p12} holds the signing key, and {@code
+ * authority.pem} the CA certificate. Each issued PEM file contains the certificate, the CA certificate and the private
+ * key. Files that contain keys are readable only by their owner.
  */
 final class TestAuthority {
-    /** What it calls itself, and its files. */
+    /** The CA's key alias and base file name. */
     static final String NAME = "authority";
 
     private static final String ISSUED = "issued";
@@ -39,7 +39,7 @@ final class TestAuthority {
         store = directory.resolve(NAME + ".p12");
     }
 
-    /** The authority in a directory, both made if they are not there. */
+    /** Opens the CA in a directory, creating both if missing. */
     static TestAuthority in(Path directory) throws IOException, InterruptedException, GeneralSecurityException {
         TestAuthority authority = new TestAuthority(Files.createDirectories(directory));
         if (!Files.exists(authority.store)) {
@@ -54,12 +54,15 @@ final class TestAuthority {
         return authority;
     }
 
-    /** What others trust. */
+    /** Returns the file of the CA certificate. */
     Path certificate() {
         return directory.resolve(NAME + ".pem");
     }
 
-    /** Issues a certificate for a host, by names and addresses, of one at least. The nodes of a cluster also use it as clients. */
+    /**
+     * Issues a certificate for one or more host names or addresses. It also allows client authentication, which cluster
+     * nodes need.
+     */
     Path issueToHost(String file, Collection<String> names, int days)
             throws IOException, InterruptedException, GeneralSecurityException {
         String alternatives = names.stream()
@@ -69,12 +72,12 @@ final class TestAuthority {
         return issue(file, subject, days, "-ext", "san=" + alternatives, "-ext", "eku=serverAuth,clientAuth");
     }
 
-    /** Issues a certificate for a user. */
+    /** Issues a client certificate. */
     Path issueToUser(String name, int days) throws IOException, InterruptedException, GeneralSecurityException {
         return issue(name, "CN=" + name, days, "-ext", "eku=clientAuth");
     }
 
-    /** @param options of keytool, for what else is to be in the certificate */
+    /** @param options additional keytool options, such as extensions */
     Path issue(String file, String subject, int days, String... options)
             throws IOException, InterruptedException, GeneralSecurityException {
         List<String> signed = new ArrayList<>(List.of("-signer", NAME));
@@ -96,7 +99,7 @@ final class TestAuthority {
         Path on(Path draft) throws IOException, InterruptedException, GeneralSecurityException;
     }
 
-    /** Works on a file that nobody else can read, and of which nothing stays. */
+    /** Runs an operation on a private temporary key store, which is deleted afterwards. */
     private Path draft(Work work) throws IOException, InterruptedException, GeneralSecurityException {
         Path own = Files.createTempDirectory(directory, "draft");
         Path draft = own.resolve("draft.p12");
@@ -126,7 +129,7 @@ final class TestAuthority {
         return keep(draft, directory.resolve(name + ".pem"), permissions);
     }
 
-    /** A broker that runs reads the old file or the new one, and nothing between. */
+    /** Replaces the file atomically, so that a running broker never reads a partial one. */
     private static Path keep(Path draft, Path file, String permissions) throws IOException {
         if (draft.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions));

@@ -1,5 +1,5 @@
 /**
- * {@code epona certificate}: an authority for tests, and what it issues. Entry type:
- * {@link io.epona.server.certificate.TestAuthority}.
+ * {@code epona certificate}: a test CA and the certificates that it issues. Entry type: {@link
+ * io.epona.server.certificate.TestAuthority}.
  */
 package io.epona.server.certificate;

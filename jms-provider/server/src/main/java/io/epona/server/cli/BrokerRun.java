@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of a broker's process. Used by one thread.
+ * Runs a broker or cluster node, with its HTTP server, for the lifetime of the process. Confined to one thread.
  *
- * @param isUntilStdinEnds whether the end of standard input stops it, too
+ * @param isUntilStdinEnds whether the end of standard input also stops it
  */
 record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerRun.class);
@@ -34,7 +34,7 @@ record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
     private static final int NO_PORT = -1;
 
     /**
-     * Runs a broker until it is told to stop.
+     * Runs the broker until it stops.
      *
      * @return the exit code of the process
      */
@@ -75,7 +75,7 @@ record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
             stop.armForEndOf(System.in);
         }
         out.println("Epona " + Version.text() + " node " + configuration.text(ConfigKey.CLUSTER_NODE) + " of "
-                + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started, the one that leads serves");
+                + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
         out.flush();
         node.awaitEnd();
         return stop.exitCode();
@@ -90,7 +90,7 @@ record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
             stop.armForEndOf(System.in);
         }
         tellReady(broker, http, out);
-        // Only now, since it takes longer than much else of the start.
+        // Installed after the ready line, because it is one of the slowest steps of startup.
         HangUp.arm(() -> reload(Optional.of(broker)));
         broker.awaitEnd();
         return stop.exitCode();
@@ -110,7 +110,7 @@ record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
         out.flush();
     }
 
-    /** Without users there is nobody to answer for anything, unless a file is wanted. */
+    /** Auditing is enabled if an audit file or a users file is configured. */
     private void openAudit() throws CommandException {
         if (configuration.has(ConfigKey.AUDIT)) {
             Path file = Path.of(configuration.text(ConfigKey.AUDIT));
@@ -125,19 +125,19 @@ record BrokerRun(Configuration configuration, boolean isUntilStdinEnds) {
         }
     }
 
-    /** @param serving empty if another node leads */
+    /** @param serving empty if another node is the leader */
     private void reload(Optional<EponaBroker> serving) {
         try {
             openAudit();
             if (serving.isPresent() && serving.get().users().isConfigured()) {
                 serving.get().reload();
             } else {
-                LOGGER.info("nothing to read again: broker has no users or does not lead");
+                LOGGER.info("nothing to reload: broker has no users file or is not the leader");
             }
         } catch (CommandException e) {
             LOGGER.error("{}", e.getMessage());
         } catch (IllegalArgumentException e) {
-            // The broker has logged it, and nobody else has asked.
+            // The broker has already logged the error, and a signal has no caller to report it to.
         }
     }
 

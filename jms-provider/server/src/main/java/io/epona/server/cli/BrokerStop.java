@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * How a broker's process ends: in good order by a signal, or by the broker's own failure. Thread-safe.
+ * Ends a broker's process, after a graceful shutdown on a signal or after the broker's own failure. Thread-safe.
  *
- * <p>A JVM that ends by a signal has the exit code 143 or 130 whatever its shutdown hooks did, which systemd and most
- * supervisors report as a failure. A stop in good order is none, so the hook ends the process itself, with 0.
+ * <p>A JVM that is terminated by a signal exits with 143 or 130 regardless of its shutdown hooks, which systemd and
+ * most supervisors report as a failure. After a graceful shutdown, the hook therefore halts the process with 0.
  */
 final class BrokerStop {
     private final Running broker;
@@ -22,10 +22,10 @@ final class BrokerStop {
     private final Thread hook = new Thread(this::stopBySignal, "epona-stop");
 
     /**
-     * A broker that runs, or a node of a cluster.
+     * A running broker or cluster node.
      *
-     * @param close stops it in good order, and waits until it has stopped
-     * @param failure what ended it if it failed
+     * @param close shuts it down gracefully, and waits until it has stopped
+     * @param failure the cause if it has failed
      */
     record Running(Runnable close, Supplier<Optional<Throwable>> failure) {}
 
@@ -39,7 +39,7 @@ final class BrokerStop {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** Stops the broker when the input ends, as it does when the process at its other end is gone. */
+    /** Stops the broker at the end of the input, which occurs when the process that writes to it exits. */
     void armForEndOf(InputStream input) {
         Thread watcher = new Thread(
                 () -> {
@@ -52,14 +52,14 @@ final class BrokerStop {
     }
 
     /**
-     * The exit code of a broker that has ended, and the last line to go with it. Does not return if a signal ended the
-     * broker: then the hook ends the process.
+     * Prints the final status line of a stopped broker, and returns its exit code. Does not return after a signal,
+     * because the shutdown hook then halts the process.
      */
     int exitCode() throws InterruptedException {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is going down already, so the hook runs and has the last word.
+            // The JVM is already shutting down, so the hook is running and will halt the process.
             hook.join();
         }
         return report();
@@ -86,7 +86,7 @@ final class BrokerStop {
         try {
             input.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
-            // An input that cannot be read has ended too.
+            // A read error counts as the end of the input.
         }
     }
 }

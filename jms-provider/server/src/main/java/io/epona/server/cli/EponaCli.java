@@ -36,7 +36,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The program {@code epona}: its commands are described by {@code epona --help}. */
+/** The entry point of the {@code epona} command-line tool. */
 @Command(
         name = "epona",
         description = "A Jakarta Messaging 3.1 provider.",
@@ -45,10 +45,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:failed; standard error says why",
-            "2:command line not understood",
-            "3:the broker refused to start: see its message"
+            "0:success",
+            "1:failed; see standard error",
+            "2:usage error",
+            "3:the broker could not start; see standard error"
         })
 public final class EponaCli implements Runnable, StandardStreams.Owner {
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
@@ -83,26 +83,26 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            description = "Shows this help.")
+            description = "Show this help.")
     private boolean isHelpAsked;
 
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
             scope = ScopeType.INHERIT,
-            description = "Shows the version.")
+            description = "Show the version.")
     private boolean isVersionAsked;
 
     private EponaCli(StandardStreams streams) {
         this.streams = streams;
     }
 
-    /** Runs a command and ends the process with its code. */
+    /** Runs a command, and exits with its exit code. */
     public static void main(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals("run")) {
-            // First: whoever asks SLF4J for a logger while another thread has it start gets a stand-in.
+            // Initialize SLF4J first: a thread that requests a logger during initialization gets a substitute.
             LoggerFactory.getILoggerFactory();
-            // While this thread reads the command line and the configuration.
+            // Preload the transports while this thread parses the command line and the configuration.
             Thread loading = new Thread(Transports::load, "epona-loading");
             loading.setDaemon(true);
             loading.start();
@@ -129,10 +129,10 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
     /** The parser for these arguments, ready to execute them. */
     static CommandLine commandLine(StandardStreams streams, String... arguments) {
         CommandLine line = new CommandLine(new EponaCli(streams));
-        // What all the other commands look like would take a third of the time in which a broker starts.
+        // Register only the named command: introspecting all of them takes a third of the startup time.
         Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         (named == null ? COMMANDS.values() : List.of(named)).forEach(line::addSubcommand);
-        // Output is read again, as a configuration or by scripts, and containers often have no locale but ASCII.
+        // Always UTF-8: scripts and configuration files reuse the output, and containers often default to ASCII.
         return line.setOut(new PrintWriter(streams.out(), true, StandardCharsets.UTF_8))
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -146,10 +146,10 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
         return streams;
     }
 
-    /** Without a command there is nothing to do. */
+    /** Reports a usage error, since a subcommand is required. */
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "which command? one of " + String.join(", ", COMMANDS.keySet()));
+                spec.commandLine(), "missing command, expected one of: " + String.join(", ", COMMANDS.keySet()));
     }
 }

@@ -9,19 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The signal SIGHUP. It comes from somebody who wants files to be read again, or from a terminal that is closed: then a process
- * that was started there ends, as it would without this.
+ * Handles SIGHUP. It normally triggers a reload, but if the controlling terminal has been closed, the process exits, as
+ * it would by default.
  */
 final class HangUp {
     private static final Logger LOGGER = LoggerFactory.getLogger(HangUp.class);
     private static final Path TERMINAL = Path.of("/dev/tty");
 
-    /** What a shell says of a process that this signal has ended. */
+    /** The exit code that a shell reports for a process terminated by SIGHUP. */
     private static final int EXIT_CODE = 129;
 
     private HangUp() {}
 
-    /** Has files read again when the signal comes, on a thread of its own. */
+    /** Installs the handler, which runs {@code reload} on its own thread. */
     static void arm(Runnable reload) {
         boolean hadTerminal = hasTerminal();
         Runnable onSignal = () -> {
@@ -31,7 +31,7 @@ final class HangUp {
             reload.run();
         };
         try {
-            // The compiler warns of these classes, which every JDK exports, and warnings are errors here.
+            // Every JDK exports these classes, but using them directly causes a warning that fails the build.
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object proxy = Proxy.newProxyInstance(
@@ -42,7 +42,7 @@ final class HangUp {
             signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), proxy);
         } catch (ReflectiveOperationException e) {
-            LOGGER.debug("no SIGHUP here: cause={}", e.toString());
+            LOGGER.debug("SIGHUP is not supported on this platform: cause={}", e.toString());
         }
     }
 

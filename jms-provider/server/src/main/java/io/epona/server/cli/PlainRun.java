@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads {@code run --data DIR --port N}, as nearly everybody starts a broker, without picocli: loading that takes a fifth of
- * the whole start. All the rest, and all that is wrong, is left to {@link RunCommand}.
+ * Parses the common forms of {@code epona run}, such as {@code run --data DIR --port N}, without picocli, whose loading
+ * takes a fifth of the startup time. Any other command line, including an invalid one, is left to {@link RunCommand}.
  */
 final class PlainRun {
     private static final Map<String, ConfigKey> SETTINGS = Map.of(
@@ -24,7 +24,7 @@ final class PlainRun {
 
     private PlainRun() {}
 
-    /** What the command line asks for; empty if {@link RunCommand} has to read it. */
+    /** Returns empty if {@link RunCommand} must parse the command line. */
     static Optional<BrokerRun> read(String... arguments) {
         if (arguments.length == 0 || !arguments[0].equals("run")) {
             return Optional.empty();

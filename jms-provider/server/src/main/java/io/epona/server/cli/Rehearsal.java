@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The life of a broker in short: it starts, takes a message, hands it out, and stops. The launcher has the JVM note what is
- * loaded meanwhile, and puts that into the archive from which later ones start.
+ * A training run for class data sharing (CDS): starts a broker, sends and receives one message, and stops. The launcher
+ * records the classes that it loads in the archive that speeds up later starts.
  */
 final class Rehearsal {
     private static final int ATTEMPTS = 3_000;
@@ -21,9 +21,9 @@ final class Rehearsal {
     private Rehearsal() {}
 
     /**
-     * Rehearses.
+     * Performs the training run.
      *
-     * @param arguments a directory for the broker, which is not there yet
+     * @param arguments a data directory that does not exist yet
      */
     public static void main(String[] arguments) throws IOException {
         int port = freePort();

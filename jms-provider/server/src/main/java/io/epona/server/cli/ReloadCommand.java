@@ -12,21 +12,21 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Has a broker read its users and their rights again. */
+/** Reloads a broker's users and permissions. */
 @Command(
         name = "reload",
         sortOptions = false,
         description = {
-            "Has a broker read its users and their rights again, as it does by itself a moment after the files have"
+            "Reload the users and permissions files. The broker also does this automatically when they have"
                     + " changed.",
-            "A file with a mistake changes nothing."
+            "If a file is invalid, the current settings stay in effect."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:what the files say is in force",
-            "1:failed, or a file has a mistake; standard error says where",
-            "2:command line not understood"
+            "0:reloaded",
+            "1:failed, or a file is invalid; standard error gives the location",
+            "2:usage error"
         })
 final class ReloadCommand implements Callable<Integer>, Verbose {
     @Mixin

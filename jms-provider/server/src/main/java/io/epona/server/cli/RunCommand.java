@@ -21,19 +21,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a broker until it is told to stop. */
+/** {@code epona run}: runs a broker until it is stopped. */
 @Command(
         name = "run",
         sortOptions = false,
         description =
-                "Runs a broker until SIGTERM or ctrl-c, which stop it in good order: what it confirmed is on disk.",
+                "Run a broker. SIGTERM or Ctrl-C shuts it down gracefully, with all confirmed data on disk.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:stopped by SIGTERM or ctrl-c",
-            "1:the broker failed while it ran",
-            "2:command line not understood",
-            "3:refused to start: directory or address not available, or settings wrong"
+            "0:stopped by SIGTERM or Ctrl-C",
+            "1:the broker failed while running",
+            "2:usage error",
+            "3:could not start: directory or address unavailable, or invalid configuration"
         })
 final class RunCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -42,10 +42,10 @@ final class RunCommand implements Callable<Integer>, Verbose {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Takes settings from this file; options given here count more.")
+            description = "Configuration file; command-line options take precedence.")
     private Path configFile;
 
-    @Option(names = "--print-config", description = "Prints the settings and where each comes from, and does not run.")
+    @Option(names = "--print-config", description = "Print the effective configuration and its sources, then exit.")
     private boolean isPrintConfig;
 
     @ArgGroup
@@ -54,19 +54,19 @@ final class RunCommand implements Callable<Integer>, Verbose {
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            description = "The address to listen on (default: 127.0.0.1, this machine alone).")
+            description = "Address to listen on (default: 127.0.0.1, local connections only).")
     private String host;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "The port to listen on; 0: any free one (default: " + Protocol.DEFAULT_PORT + ").")
+            description = "Port to listen on; 0 picks a free port (default: " + Protocol.DEFAULT_PORT + ").")
     private Integer port;
 
     @Option(
             names = "--http-port",
             paramLabel = "PORT",
-            description = "The port for monitoring; 0: any free one; -1: none (default: " + (Protocol.DEFAULT_PORT + 1)
+            description = "Port for the console and metrics; 0 picks a free port, -1 disables it (default: " + (Protocol.DEFAULT_PORT + 1)
                     + ").")
     private Integer httpPort;
 
@@ -74,23 +74,23 @@ final class RunCommand implements Callable<Integer>, Verbose {
             names = "--durability",
             paramLabel = "LEVEL",
             description = {
-                "What a send, commit or acknowledgement waits for, unless a message asks otherwise:",
-                "fsync: the disk; os: the operating system; memory: nothing (default: fsync)."
+                "What a send, commit or acknowledgement waits for, unless a message overrides it:",
+                "fsync (the disk), os (the page cache) or memory (no write) (default: fsync)."
             })
     private Durability durability;
 
     @Option(
             names = "--segment-length",
             paramLabel = "BYTES",
-            description = "Length of the journal's files, a multiple of 4096 (default: 67108864).")
+            description = "Size of each journal segment, a multiple of 4096 (default: 67108864).")
     private Integer segmentLength;
 
     @Option(
             names = "--users",
             paramLabel = "FILE",
             description = {
-                "Serves the users in this file, which epona users changes; it is read again when it changes",
-                "(default: everybody is served, and may do everything)."
+                "Authenticate clients against this users file (see epona users), which is reloaded when it changes",
+                "(default: no authentication, and every client has full access)."
             })
     private Path users;
 
@@ -98,8 +98,8 @@ final class RunCommand implements Callable<Integer>, Verbose {
             names = "--rights",
             paramLabel = "FILE",
             description = {
-                "With --users: the file that says which role may do what where",
-                "(default: every user may send and receive everywhere)."
+                "With --users: permissions file that grants roles access to destinations",
+                "(default: every user may send and receive on every destination)."
             })
     private Path rights;
 
@@ -107,25 +107,25 @@ final class RunCommand implements Callable<Integer>, Verbose {
             names = "--anonymous",
             paramLabel = "true|false",
             arity = "1",
-            description = "With --users: whether clients without a user are served, too (default: false).")
+            description = "With --users: whether to accept anonymous clients as well (default: false).")
     private Boolean isAnonymousAllowed;
 
     @Option(
             names = "--cluster-node",
             paramLabel = "NUMBER",
-            description = "Which of the cluster's members this node is, from 0 on.")
+            description = "Index of this node in the list of cluster members, starting at 0.")
     private Integer clusterNode;
 
     @Option(
             names = "--cluster-members",
             paramLabel = "HOST:PORT,...",
             description = {
-                "Runs one node of a cluster of 3, 5 or 7: their addresses, the same on all of them.",
-                "Each node takes five ports in a row, for the others alone."
+                "Run as a node of a cluster with these 3, 5 or 7 members. The list must be the same on all nodes.",
+                "Each node uses five consecutive ports for traffic between nodes."
             })
     private String clusterMembers;
 
-    @Option(names = "--until-stdin-ends", hidden = true, description = "Stops when standard input ends.")
+    @Option(names = "--until-stdin-ends", hidden = true, description = "Stop when standard input is closed.")
     private boolean isUntilStdinEnds;
 
     @Mixin
@@ -135,10 +135,10 @@ final class RunCommand implements Callable<Integer>, Verbose {
         @Option(
                 names = "--data",
                 paramLabel = "DIR",
-                description = "The data directory, made if it is not there (default: epona-data).")
+                description = "Data directory; created if missing (default: epona-data).")
         private Path directory;
 
-        @Option(names = "--memory", description = "Keeps everything in memory: gone when the broker stops.")
+        @Option(names = "--memory", description = "Keep all data in memory; it is lost when the broker stops.")
         private boolean isMemory;
     }
 

@@ -1,5 +1,5 @@
 /**
- * The program {@code epona}: {@link io.epona.server.cli.EponaCli} puts the commands together. Those that run a broker are
- * here; each subject of the others has a package of its own.
+ * The {@code epona} command-line tool. {@link io.epona.server.cli.EponaCli} registers the commands. Those that run a
+ * broker are in this package; each other command group has its own.
  */
 package io.epona.server.cli;

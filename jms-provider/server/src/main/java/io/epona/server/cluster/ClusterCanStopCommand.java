@@ -22,17 +22,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "can-stop",
         sortOptions = false,
-        description = "Asks the leader whether the cluster keeps its quorum if a node stops now.",
+        description = "Check with the leader whether the cluster keeps its quorum if a node stops now.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the node can stop",
             "1:no leader responds",
-            "2:command line not understood, or no such node",
+            "2:usage error, or no such node",
             "4:the cluster would lose its quorum"
         })
 final class ClusterCanStopCommand implements Callable<Integer>, Verbose {
-    @Parameters(paramLabel = "NODE", description = "The node's number, as in cluster.node.")
+    @Parameters(paramLabel = "NODE", description = "Node number, as in cluster.node.")
     private int node;
 
     @Mixin

@@ -6,11 +6,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The tools for clusters. */
+/** {@code epona cluster}: the cluster tools. */
 @Command(
         name = "cluster",
         sortOptions = false,
-        description = "Inspects and operates a cluster.",
+        description = "Inspect and operate a cluster.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {
@@ -27,6 +27,6 @@ public final class ClusterCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "which command? " + String.join(", ", spec.subcommands().keySet()));
+                "missing command, expected one of: " + String.join(", ", spec.subcommands().keySet()));
     }
 }

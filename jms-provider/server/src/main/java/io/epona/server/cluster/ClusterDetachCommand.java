@@ -22,23 +22,23 @@ import picocli.CommandLine.Spec;
         name = "detach",
         sortOptions = false,
         description = {
-            "Converts the directory of a stopped node into that of a single broker, with all that its Raft log holds.",
-            "Use it to go back to one broker, or to start a new cluster from the survivor of a lost majority.",
-            "Stop the old cluster for good first, or both would deliver the same messages."
+            "Convert the data directory of a stopped node, including its Raft log, to that of a single broker.",
+            "Use this to return to one broker, or to seed a new cluster from a survivor after losing the quorum.",
+            "Shut down the old cluster permanently first, or both would deliver the same messages."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:converted",
-            "1:not converted; standard error says why",
-            "2:command line not understood",
+            "1:not converted; see standard error",
+            "2:usage error",
             "4:converted, but the Raft log is damaged, so the latest messages may be missing"
         })
 final class ClusterDetachCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--data", paramLabel = "DIR", required = true, description = "The node's data directory.")
+    @Option(names = "--data", paramLabel = "DIR", required = true, description = "Data directory of the node.")
     private Path data;
 
     @Mixin

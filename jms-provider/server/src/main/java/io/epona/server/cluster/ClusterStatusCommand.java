@@ -28,18 +28,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** Prints what a node knows of its cluster. */
+/** Prints a node's view of its cluster. */
 @Command(
         name = "status",
         sortOptions = false,
         description = {
-            "Shows which node leads, the active effects version, and the highest that each node supports.",
-            "With --url it asks the leader, and shows each node's role, its lag in bytes, for how long it has been silent, and",
-            "what needs attention. Without --url it asks the node of --data on this machine."
+            "Show the leader, the active effects version, and the highest version that each node supports.",
+            "With --url, queries the leader for each node's role, replication lag in bytes, silence and problems.",
+            "Without --url, queries the local node that uses --data."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:a node leads", "1:none does, or no node runs there", "2:command line not understood"})
+        exitCodeList = {"0:the cluster has a leader", "1:no leader, or the node is not running", "2:usage error"})
 final class ClusterStatusCommand implements Callable<Integer>, Verbose {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -50,7 +50,7 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "epona-data",
-            description = "The node's data directory (default: ${DEFAULT-VALUE}).")
+            description = "Data directory of the node (default: ${DEFAULT-VALUE}).")
     private Path data;
 
     @Mixin
@@ -68,7 +68,7 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
         if (!given.hasMatchedOption("--url") && !given.hasMatchedOption("--user")) {
             return askLocalNode();
         } else if (given.hasMatchedOption("--data")) {
-            throw new CommandException(ExitCode.USAGE, "--data excludes --url and --user", null);
+            throw new CommandException(ExitCode.USAGE, "--data cannot be combined with --url or --user", null);
         }
         ClusterView view = LeaderView.read(options);
         PrintWriter out = spec.commandLine().getOut();

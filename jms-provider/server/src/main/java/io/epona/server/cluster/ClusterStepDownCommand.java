@@ -21,21 +21,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Moves the leadership to another node. */
+/** Transfers leadership to another node. */
 @Command(
         name = "step-down",
         sortOptions = false,
         description = {
-            "Has the leader step down, and waits until another node leads. Give all nodes in --url.",
-            "It is rejected if the other nodes are no quorum."
+            "Make the leader step down, and wait for a new one. List all nodes in --url.",
+            "Rejected if the other nodes do not form a quorum."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:another node leads",
-            "1:rejected or failed; standard error says why",
-            "2:command line not understood",
-            "4:the leader stepped down, and no other has responded in time"
+            "0:another node is the leader",
+            "1:rejected or failed; see standard error",
+            "2:usage error",
+            "4:the leader stepped down, but no new leader responded in time"
         })
 final class ClusterStepDownCommand implements Callable<Integer>, Verbose {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStepDownCommand.class);
@@ -69,7 +69,7 @@ final class ClusterStepDownCommand implements Callable<Integer>, Verbose {
         Succession succession = Succession.await(former, () -> poll(password), Duration.ofMillis(timeoutMs))
                 .orElseThrow(() -> new CommandException(
                         ExitCode.INCOMPLETE,
-                        "leader stepped down, but no other responds; does --url have all nodes? node=" + former.node()
+                        "leader stepped down, but no new leader responds; check that --url lists all nodes: node=" + former.node()
                                 + " waitedMs=" + timeoutMs,
                         null));
         Optional<String> failure = succession.failure();

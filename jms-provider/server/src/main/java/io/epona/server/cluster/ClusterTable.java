@@ -6,7 +6,7 @@ import io.epona.server.monitor.ClusterFindings;
 import io.epona.server.text.Table;
 import java.io.PrintWriter;
 
-/** Prints a view of a cluster for people. */
+/** Prints the status of a cluster as a table. */
 final class ClusterTable {
     private ClusterTable() {}
 

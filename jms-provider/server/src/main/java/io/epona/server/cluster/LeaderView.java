@@ -13,7 +13,7 @@ import java.io.IOException;
 final class LeaderView {
     private LeaderView() {}
 
-    /** Connects for this request alone. */
+    /** Opens a connection for this request only. */
     static ClusterView read(AdminOptions options) throws CommandException, JMSException, IOException {
         try (EponaAdmin admin = options.connect()) {
             return read(admin);

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The outcome of a step-down: the leader that stepped down, and that of a later term. */
+/** The outcome of a step-down: the former leader, and the leader of a later term. */
 public record Succession(Member former, Member leader) {
     /** How long to wait for the next leader by default. */
     public static final int TIMEOUT_MS = 15_000;
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Gives the current view, or none while nobody responds. */
+    /** Supplies the current view of the cluster, or none while no node responds. */
     @FunctionalInterface
     public interface Views<E extends Exception> {
         /** May block. */
@@ -38,7 +38,7 @@ public record Succession(Member former, Member leader) {
         return Optional.empty();
     }
 
-    /** Why the leadership has not moved; empty if it has. */
+    /** Describes why leadership did not move, or returns empty if it did. */
     public Optional<String> failure() {
         return leader.node() == former.node()
                 ? Optional.of(
@@ -46,7 +46,7 @@ public record Succession(Member former, Member leader) {
                 : Optional.empty();
     }
 
-    /** For JSON. */
+    /** Returns the fields for JSON output. */
     public Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("formerLeader", (long) former.node());

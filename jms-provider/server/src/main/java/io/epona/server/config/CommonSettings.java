@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Tells the nodes of a cluster whether they have the same settings, by a hash of each that must be the same on all. Of users and
- * rights the content of the files counts, which may change at any time. Used by one thread.
+ * Supplies a hash of each setting that must be identical on all cluster nodes, so that they can detect configuration
+ * drift. The users and permissions files are hashed by content, which may change at any time. Confined to one thread.
  */
 final class CommonSettings implements Supplier<Map<String, Integer>> {
-    /** Where a node is and what it is called differs, and so may its certificate. */
+    /** Settings that may differ between nodes: addresses, paths, identity and certificates. */
     private static final Set<ConfigKey> OWN = EnumSet.of(
             ConfigKey.HOST,
             ConfigKey.PORT,
@@ -80,7 +80,7 @@ final class CommonSettings implements Supplier<Map<String, Integer>> {
                 contents.put(key, known);
             }
         } catch (IOException e) {
-            // It is being replaced, or cannot be read, which the broker says by itself.
+            // The file is being replaced or is unreadable; the broker reports that separately.
             return known == null ? 0 : known.hash();
         }
         return known.hash();

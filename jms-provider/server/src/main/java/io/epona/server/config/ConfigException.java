@@ -1,6 +1,6 @@
 package io.epona.server.config;
 
-/** A configuration cannot be used; the message says what is wrong, and where. */
+/** Thrown for an invalid configuration. The message gives the problem and its location. */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Reads a file in the form of {@link Properties}, and remembers where each key stands. Unlike there, quotes around a value do
- * not belong to it.
+ * Reads a file in {@link Properties} format, and records the line of each key. Unlike {@code Properties}, it strips
+ * quotes around a value.
  */
 final class ConfigFile {
     private ConfigFile() {}
 
-    /** A key with its value. */
+    /** A key and value, with their location. */
     record Entry(String key, String value, Path file, int line) {
         String where() {
             return "file=" + file + " line=" + line;
         }
     }
 
-    /** All entries, in the order of the file. */
+    /** Returns all entries in file order. */
     static List<Entry> read(Path file) throws ConfigException {
         List<String> lines;
         try {
@@ -66,7 +66,7 @@ final class ConfigFile {
         try {
             one.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
-            throw new ConfigException("line not understood: file=" + file + " line=" + line, e);
+            throw new ConfigException("malformed line: file=" + file + " line=" + line, e);
         }
         String key = one.stringPropertyNames().iterator().next();
         return new Entry(key, unquoted(one.getProperty(key).strip()), file, line);
@@ -81,7 +81,7 @@ final class ConfigFile {
         return value.length() > 1 && (first == '"' || first == '\'') && value.charAt(value.length() - 1) == first;
     }
 
-    /** A value as a file has it. */
+    /** Quotes and escapes a value for a configuration file. */
     static String written(String value) {
         boolean needsQuotes = isQuoted(value) || !value.equals(value.strip());
         return (needsQuotes ? '"' + value + '"' : value).replace("\\", "\\\\");

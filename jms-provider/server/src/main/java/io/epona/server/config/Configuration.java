@@ -14,15 +14,15 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * The values that a broker is started with: from the command line, else from a file, else the defaults. Built by one thread,
- * not changed afterwards.
+ * A broker's effective configuration. The command line takes precedence over the file, and the file over the defaults.
+ * Built by one thread and not modified afterwards.
  */
 public final class Configuration {
     private static final String DESTINATIONS = "destinations.";
     private static final String DEFAULT = "default";
 
     private final Map<ConfigKey, Value> values = new EnumMap<>(ConfigKey.class);
-    /** By pattern, in the order in which the file names them first. */
+    /** Destination settings by pattern, in order of first appearance in the file. */
     private final Map<String, Map<DestinationKey, Value>> rules = new LinkedHashMap<>();
 
     private record Value(String text, String origin) {}
@@ -33,15 +33,15 @@ public final class Configuration {
         }
     }
 
-    /** The defaults. */
+    /** Returns a configuration with all defaults. */
     public static Configuration defaults() {
         return new Configuration();
     }
 
     /**
-     * What a file says, and the defaults for the rest.
+     * Reads a configuration file; missing keys keep their defaults.
      *
-     * @throws ConfigException if the file cannot be read, or has an unknown key, one twice, or a value that is not allowed
+     * @throws ConfigException if the file cannot be read, or has an unknown key, a duplicate key or an invalid value
      */
     public static Configuration read(Path file) throws ConfigException {
         Configuration configuration = new Configuration();
@@ -50,7 +50,7 @@ public final class Configuration {
             Integer former = lines.put(entry.key(), entry.line());
             if (former != null) {
                 throw new ConfigException(
-                        "key is there twice: key=" + entry.key() + " " + entry.where() + " formerLine=" + former);
+                        "duplicate key: key=" + entry.key() + " " + entry.where() + " formerLine=" + former);
             }
             configuration.take(entry);
         }
@@ -96,9 +96,9 @@ public final class Configuration {
     }
 
     /**
-     * The command line says so, whatever the file says.
+     * Overrides a setting with a command-line value.
      *
-     * @param value null if it says nothing
+     * @param value null if the option was not given
      */
     public Configuration override(ConfigKey key, Object value) throws ConfigException {
         if (value != null) {
@@ -108,7 +108,7 @@ public final class Configuration {
         return this;
     }
 
-    /** Has the relative paths in it begin at a directory. */
+    /** Resolves all relative paths against a directory. */
     public Configuration startIn(Path directory) {
         values.replaceAll((key, value) -> key.rule().isPath() && !value.text().isEmpty()
                 ? new Value(directory.resolve(value.text()).toString(), value.origin())
@@ -116,27 +116,27 @@ public final class Configuration {
         return this;
     }
 
-    /** Empty for no value. */
+    /** Returns the value, or an empty string if there is none. */
     public String text(ConfigKey key) {
         return values.get(key).text();
     }
 
-    /** The value of a key for numbers. */
+    /** Returns a numeric value. */
     public long number(ConfigKey key) {
         return Long.parseLong(text(key));
     }
 
-    /** The value of a key for numbers that are not so large. */
+    /** Returns a numeric value that fits in an int. */
     public int integer(ConfigKey key) {
         return Math.toIntExact(number(key));
     }
 
-    /** The value of a key that is true or false. */
+    /** Returns a boolean value. */
     public boolean flag(ConfigKey key) {
         return Boolean.parseBoolean(text(key));
     }
 
-    /** Whether nobody has said anything about a key. */
+    /** Whether neither the file nor the command line sets a key. */
     public boolean isDefault(ConfigKey key) {
         return values.get(key).origin().equals(DEFAULT);
     }
@@ -146,7 +146,7 @@ public final class Configuration {
         return !text(key).isEmpty();
     }
 
-    /** How queues and topics behave. */
+    /** Returns the settings of queues and topics. */
     public DestinationSettings destinations() {
         DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(flag(ConfigKey.AUTO_CREATE));
         for (Map.Entry<String, Map<DestinationKey, Value>> rule : rules.entrySet()) {
@@ -164,7 +164,7 @@ public final class Configuration {
         return settings;
     }
 
-    /** The values of single destinations, by key. */
+    /** Returns the per-destination values by full key. */
     Map<String, String> destinationTexts() {
         Map<String, String> texts = new LinkedHashMap<>();
         rules.forEach((pattern, rule) ->
@@ -172,7 +172,7 @@ public final class Configuration {
         return texts;
     }
 
-    /** All values, each with where it comes from, in the form of a file. */
+    /** Returns all values in configuration file format, each preceded by a comment with its origin. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         values.forEach((key, value) -> add(lines, key.key(), value));

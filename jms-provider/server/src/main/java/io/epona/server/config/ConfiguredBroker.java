@@ -14,11 +14,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes brokers of configurations. */
+/** Translates a configuration into a {@link BrokerBuilder}. */
 public final class ConfiguredBroker {
     private ConfiguredBroker() {}
 
-    /** A broker as configured, ready to be started. */
+    /** Returns a builder that is ready to start the configured broker. */
     public static BrokerBuilder builder(Configuration configuration) {
         BrokerBuilder builder = EponaBroker.builder()
                 .host(configuration.text(ConfigKey.HOST))
@@ -61,7 +61,7 @@ public final class ConfiguredBroker {
         return builder;
     }
 
-    /** How the configuration says that TLS is to be spoken; empty if it says nothing of that. */
+    /** Returns the TLS settings, or empty if TLS is not configured. */
     public static Optional<ServerTls> tls(Configuration configuration) {
         boolean isSilent = Stream.of(
                         ConfigKey.TLS_CERTIFICATE,
@@ -77,9 +77,9 @@ public final class ConfiguredBroker {
         }
         if (!configuration.has(ConfigKey.TLS_CERTIFICATE)) {
             throw new IllegalArgumentException(
-                    "TLS needs a certificate: tls.certificate is missing, and another of the settings tls.… is there");
+                    "TLS needs a certificate: another tls.* key is set, but tls.certificate is missing");
         } else if ((clients == ClientCertificates.NONE) == configuration.has(ConfigKey.TLS_TRUST)) {
-            throw new IllegalArgumentException("tls.trust says who may issue certificates of clients, and goes with"
+            throw new IllegalArgumentException("tls.trust lists the CAs of client certificates, and must be set together with"
                     + " tls.clientCertificates: tls.clientCertificates=" + clients.label() + " tls.trust="
                     + configuration.text(ConfigKey.TLS_TRUST));
         }

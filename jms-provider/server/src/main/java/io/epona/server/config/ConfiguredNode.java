@@ -10,26 +10,26 @@ import io.epona.protocol.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Starts nodes of a cluster as configured. */
+/** Starts a cluster node from a configuration. */
 public final class ConfiguredNode {
     private ConfiguredNode() {}
 
     /**
-     * Starts a node, which serves when it is elected.
+     * Starts a node, which serves clients whenever it is the leader.
      *
-     * @param settings of its broker, made of the same configuration
-     * @param onServing is given the broker each time that happens
-     * @throws IllegalArgumentException if what the configuration says of the cluster makes no sense
-     * @throws IllegalStateException if this JVM cannot run one
+     * @param settings the builder of its broker, created from the same configuration
+     * @param onServing called with the broker each time the node starts serving
+     * @throws IllegalArgumentException if the cluster settings are invalid
+     * @throws IllegalStateException if this JVM cannot run a node
      */
     public static BrokerNode start(
             Configuration configuration, BrokerBuilder settings, Consumer<EponaBroker> onServing) {
         if (!configuration.has(ConfigKey.CLUSTER_NODE)) {
             throw new IllegalArgumentException(
-                    "which node of the cluster is this? give cluster.node or --cluster-node: members="
+                    "node number is missing, set cluster.node or --cluster-node: members="
                             + configuration.text(ConfigKey.CLUSTER_MEMBERS));
         } else if (configuration.flag(ConfigKey.MEMORY)) {
-            throw new IllegalArgumentException("a node of a cluster keeps its data on a disk: memory=true");
+            throw new IllegalArgumentException("a cluster node requires a data directory: memory=true");
         }
         ClusterSettings cluster = new ClusterSettings(
                 configuration.integer(ConfigKey.CLUSTER_NODE),
@@ -45,9 +45,9 @@ public final class ConfiguredNode {
     }
 
     /**
-     * How the node talks to the others.
+     * Returns the settings for traffic between nodes.
      *
-     * @throws IllegalArgumentException if the settings for that are incomplete or wrong
+     * @throws IllegalArgumentException if they are incomplete or invalid
      */
     public static NetworkSettings network(Configuration configuration) {
         TlsFiles tls = new TlsFiles(

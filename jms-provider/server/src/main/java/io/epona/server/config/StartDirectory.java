@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Where a broker is started, for commands that read its settings elsewhere: relative paths in these begin there. */
+/** Finds a broker's working directory, against which other commands resolve the relative paths in its configuration. */
 public final class StartDirectory {
     private static final String OPTION = "--config";
 
     private StartDirectory() {}
 
     /**
-     * Finds it.
+     * Returns the given directory, or else that of a broker running with this configuration, or else the current one.
      *
-     * @param settings the broker's file of settings
-     * @param given where somebody says that it is, null for nobody
+     * @param settings the broker's configuration file
+     * @param given the directory that the user specified, or null
      */
     public static Path of(Path settings, Path given) {
         if (given != null) {
@@ -29,7 +29,7 @@ public final class StartDirectory {
                 .orElseGet(() -> Path.of("").toAbsolutePath());
     }
 
-    /** Empty if this is no broker with these settings, or the system does not say. */
+    /** Returns empty if the process is not a broker with this configuration, or if its directory is not available. */
     private static Optional<Path> of(Path settings, ProcessHandle process) {
         String[] arguments = process.info().arguments().orElse(new String[0]);
         int at = Arrays.asList(arguments).indexOf(OPTION);

@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Which values a key takes.
+ * Validates and normalizes the values of a configuration key.
  *
- * @param allowed in words, for the manual and for messages
- * @param unit of a number, else empty
- * @param accepts a value in its standard form
- * @param standard gives the form in which the broker knows a value that people write in several
+ * @param allowed describes the valid values, for the manual and for error messages
+ * @param unit the unit of a numeric value, otherwise empty
+ * @param accepts tests a normalized value
+ * @param standard normalizes a value, such as its case
  */
 record ValueRule(String allowed, String unit, Predicate<String> accepts, UnaryOperator<String> standard) {
     private static final String NUMBER = "-?\\d{1,18}";
@@ -36,12 +36,12 @@ record ValueRule(String allowed, String unit, Predicate<String> accepts, UnaryOp
         return allowed.equals(PATH);
     }
 
-    /** A text that may be empty. */
+    /** Accepts any text, including an empty one. */
     static ValueRule optionalText() {
         return new ValueRule("text or nothing", "", text -> true);
     }
 
-    /** Names of properties, or none. */
+    /** Accepts a list of property names, which may be empty. */
     static ValueRule names() {
         return new ValueRule("names with commas between them, or nothing", "", Tracking::areNames);
     }
@@ -55,7 +55,7 @@ record ValueRule(String allowed, String unit, Predicate<String> accepts, UnaryOp
                 String.join(", ", names), "", Arrays.asList(names)::contains, text -> text.toLowerCase(Locale.ROOT));
     }
 
-    /** One of these words, in any case. */
+    /** Accepts one of these words, ignoring case. */
     static ValueRule oneWordOf(List<String> words) {
         UnaryOperator<String> standard = text ->
                 words.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
@@ -69,7 +69,7 @@ record ValueRule(String allowed, String unit, Predicate<String> accepts, UnaryOp
                 text -> text.matches(NUMBER) && Long.parseLong(text) >= min && Long.parseLong(text) <= max);
     }
 
-    /** A number of which a unit must be a multiple. */
+    /** Accepts a number in a range that is a multiple of {@code of}. */
     static ValueRule multiple(long min, long max, long of, String unit) {
         ValueRule range = number(min, max, unit);
         return new ValueRule(

@@ -24,17 +24,17 @@ import picocli.CommandLine.Spec;
         name = "close",
         sortOptions = false,
         description = {
-            "Closes a client's connection for good: what it has not acknowledged goes to others, and its application",
-            "hears of it as a failure."
+            "Close a client connection; the client cannot resume it.",
+            "Its unacknowledged messages are redelivered to other consumers, and the application sees a failure."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed, or there is no such connection", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed, or no such connection", "2:usage error"})
 final class ConnectionsCloseCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "CONNECTION", description = "As epona connections list and epona consumers list name it.")
+    @Parameters(paramLabel = "CONNECTION", description = "Connection ID, as shown by epona connections list and epona consumers list.")
     private String connection;
 
     @Mixin

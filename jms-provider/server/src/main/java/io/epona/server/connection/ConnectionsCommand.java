@@ -6,11 +6,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Who is connected. */
+/** {@code epona connections}: lists and closes client connections. */
 @Command(
         name = "connections",
         sortOptions = false,
-        description = "Lists and closes the connections of a broker's clients.",
+        description = "List and close client connections.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {ConnectionsListCommand.class, ConnectionsCloseCommand.class})
@@ -20,6 +20,6 @@ public final class ConnectionsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? one of list, close");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: list, close");
     }
 }

@@ -16,10 +16,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         sortOptions = false,
-        description = "Lists the connections of clients, the one of this command included.",
+        description = "List client connections, including that of this command.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class ConnectionsListCommand implements Callable<Integer>, Verbose {
     private static final String[] HEADINGS = {
         "CONNECTION", "CLIENT ID", "USER", "ADDRESS", "SINCE", "SESSIONS", "CONSUMERS", "LOST", "NAME"

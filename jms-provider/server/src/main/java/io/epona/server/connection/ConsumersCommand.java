@@ -6,11 +6,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Who takes what. */
+/** {@code epona consumers}: lists consumers. */
 @Command(
         name = "consumers",
         sortOptions = false,
-        description = "Lists the consumers of a broker.",
+        description = "List the consumers of a broker.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = ConsumersListCommand.class)
@@ -20,6 +20,6 @@ public final class ConsumersCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? list");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: list");
     }
 }

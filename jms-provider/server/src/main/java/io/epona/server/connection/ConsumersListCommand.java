@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         sortOptions = false,
-        description = "Lists the consumers of a destination, or all, with what they have and have not acknowledged.",
+        description = "List the consumers of one or all destinations, with their prefetched and unacknowledged counts.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed, or there is no such destination", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
 final class ConsumersListCommand implements Callable<Integer>, Verbose {
     private static final String[] HEADINGS = {
         "DESTINATION",

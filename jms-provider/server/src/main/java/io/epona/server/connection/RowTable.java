@@ -10,10 +10,10 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * Prints the rows of a report: as JSON, or some of their values as a table.
+ * Prints a broker report, either as JSON or as a table of selected columns.
  *
- * @param about what the report is to tell of, empty for everything
- * @param names of the values under the headings
+ * @param about the report's argument, or empty for all rows
+ * @param names the report column for each heading
  */
 public record RowTable(String report, String about, String[] headings, String... names) {
     private static final String TIME = "Ms";

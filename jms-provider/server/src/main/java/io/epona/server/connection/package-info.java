@@ -1,2 +1,2 @@
-/** The commands {@code epona connections} and {@code epona consumers}: who is connected to a broker, and who takes what. */
+/** The commands {@code epona connections} and {@code epona consumers}. */
 package io.epona.server.connection;

@@ -10,7 +10,7 @@ import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The broker as a whole, and those who are connected to it. */
+/** The API handlers for the broker's status, connections and consumers. */
 final class BrokerPages {
     Answer overview(Request request) throws HttpException, JMSException {
         return overview(BrokerView.of(request.login().admin()));

@@ -12,13 +12,13 @@ import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The cluster that this node belongs to. */
+/** The API handlers for the cluster's status and leadership transfer. */
 final class ClusterPages {
     Answer status(Request request) throws HttpException {
         return Answer.json(ClusterFields.of(request.cluster()));
     }
 
-    /** Responds once another node leads. */
+    /** Responds once another node is the leader. */
     Answer stepDown(Request request) throws HttpException, JMSException {
         EponaAdmin admin = request.login().admin();
         ClusterView.Member former = request.cluster().self();
@@ -34,7 +34,7 @@ final class ClusterPages {
                         former, () -> Optional.of(request.cluster()), Duration.ofMillis(Succession.TIMEOUT_MS))
                 .orElseThrow(() -> new HttpException(
                         HttpException.UNAVAILABLE,
-                        "leader stepped down, but no other is known yet: waitedMs=" + Succession.TIMEOUT_MS));
+                        "leader stepped down, but no new leader is known yet: waitedMs=" + Succession.TIMEOUT_MS));
         Optional<String> failure = succession.failure();
         if (failure.isPresent()) {
             throw new HttpException(HttpException.CONFLICT, failure.get());

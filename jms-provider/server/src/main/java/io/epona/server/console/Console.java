@@ -5,13 +5,13 @@ import io.epona.server.http.Workload;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All pages of the console and its interface. */
+/** The route table of the web console and its HTTP API. */
 public final class Console {
     private static final String GET = "GET";
 
     private Console() {}
 
-    /** Those that change something take POST, and nothing else does. */
+    /** Returns all routes. A route uses POST if and only if it changes something. */
     public static List<Route> routes() {
         BrokerPages broker = new BrokerPages();
         ClusterPages cluster = new ClusterPages();

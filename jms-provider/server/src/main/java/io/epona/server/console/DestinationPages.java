@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.WeakHashMap;
 
-/** Queues and topics. */
+/** The API handlers for queues and topics. */
 final class DestinationPages {
     private static final int DEFAULT_ROWS = 50;
     private static final int MAX_ROWS = 1_000;
@@ -45,7 +45,7 @@ final class DestinationPages {
         });
     }
 
-    /** By the values of a column; a minus in front of it: the highest first. */
+    /** Sorts by a column, in descending order if its name has a leading minus. */
     private static void sort(List<Row> rows, String order) throws HttpException {
         boolean isDescending = order.startsWith("-");
         String column = isDescending ? order.substring(1) : order;
@@ -140,7 +140,7 @@ final class DestinationPages {
         return Answer.json(Map.of("resumed", destination.uri()));
     }
 
-    /** Without a value, the settings for the destination's name hold again. */
+    /** An empty value removes the property, so that the broker's configuration applies again. */
     Answer set(Request request) throws HttpException, JMSException {
         Destination destination = Destination.of(request);
         String value = request.text("value", "");
@@ -155,7 +155,7 @@ final class DestinationPages {
         return Answer.json(Map.of("changed", destination.uri()));
     }
 
-    /** A queue or topic that a request names. */
+    /** The queue or topic named by a request. */
     private record Destination(String uri) {
         private static final String TOPIC = "topic://";
         private static final String QUEUE = "queue://";

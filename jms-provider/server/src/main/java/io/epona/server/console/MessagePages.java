@@ -24,11 +24,11 @@ import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The messages of a queue. */
+/** The API handlers that browse, purge, move and replay the messages of a queue. */
 final class MessagePages {
     private static final int DEFAULT_MESSAGES = 20;
     private static final int MAX_MESSAGES = 1_000;
-    /** To come to a later message, the broker has to show all before it. */
+    /** Browsing to an offset reads all earlier messages. */
     private static final int MAX_OFFSET = 100_000;
 
     private static final int DEFAULT_BODY = 10_000;
@@ -77,13 +77,13 @@ final class MessagePages {
         return fields;
     }
 
-    /** Which messages are meant: one by its id, those of a selector, or all. */
+    /** Returns the selector for a request: by message ID, as given, or empty for all messages. */
     static String selector(Request request) {
         String id = request.text("id", "");
         return id.isEmpty() ? request.text("selector", "") : "JMSMessageID = " + DeadLetterReturn.quoted(id);
     }
 
-    /** As {@link #selector}, but never ignores a condition. */
+    /** Like {@link #selector}, but rejects a request with both an ID and a selector. */
     static String selectorOfChange(Request request) throws HttpException {
         if (!request.all("id").isEmpty() && !request.all("selector").isEmpty()) {
             throw new HttpException(HttpException.BAD_REQUEST, "give id or selector, not both");

@@ -9,7 +9,7 @@ import jakarta.jms.JMSException;
 import java.time.InstantSource;
 import java.util.Map;
 
-/** Messages in the log of the broker. */
+/** The API handlers that search and trace messages in the journal. */
 final class SearchPages {
     private static final int DEFAULT_ROWS = 100;
     private static final int MAX_ROWS = 1_000;

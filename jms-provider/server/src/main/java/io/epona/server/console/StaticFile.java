@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A file that is sent as it is. */
+/** A static resource of the web console. */
 record StaticFile(String path, String name, String type) {
     private static final int OK = 200;
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    /** Nothing in them is secret: whoever may not ask the broker sees empty tables. */
+    /** Served without authentication: they contain no data, so an unauthorized user sees empty tables. */
     static final List<StaticFile> ALL = List.of(
             new StaticFile("/", "index.html", "text/html; charset=utf-8"),
             new StaticFile("/console.css", "console.css", "text/css; charset=utf-8"),

@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Map;
 
-/** Messages that wait for their time, schedules, and subscriptions that begin elsewhere in time. */
+/** The API handlers for delayed messages, schedules, and the start positions of durable subscriptions. */
 final class TimePages {
     Answer delayed(Request request) throws HttpException, JMSException {
         String queue = "queue://" + request.require("queue");

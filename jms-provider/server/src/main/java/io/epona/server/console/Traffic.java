@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The destinations that somebody sees, with how much comes and goes: what has changed since they were read before. They are read
- * once a second at most, however many ask. Thread-safe.
+ * Computes the message rates of the destinations that one user can see, from consecutive readings of their counters.
+ * The broker is queried at most once per second, however many requests there are. Thread-safe.
  */
 final class Traffic {
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
-    /** What happened longer ago says nothing about now. */
+    /** An older reading is not used to compute rates. */
     private static final long STALE_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final double TENTHS = 10;
@@ -50,7 +50,7 @@ final class Traffic {
         }
     }
 
-    /** The destinations as they are now; blocks. */
+    /** Returns the current destinations with their rates. Blocks. */
     synchronized List<Row> read(EponaAdmin admin) throws JMSException {
         long nowNs = System.nanoTime();
         Reading former = latest.get();
@@ -71,7 +71,7 @@ final class Traffic {
         return rows;
     }
 
-    /** Null if it is not known yet. */
+    /** Returns null if there is no earlier reading. */
     private static Double rate(Map<String, Object> row, Map<String, Object> before, String name, double seconds) {
         if (before == null) {
             return null;

@@ -10,7 +10,7 @@ import jakarta.jms.JMSException;
 import java.util.Map;
 import javax.transaction.xa.XAException;
 
-/** Branches of distributed transactions. */
+/** The API handlers that list and resolve XA branches. */
 final class TransactionPages {
     private static final Map<String, BranchVerb> VERBS = Map.of(
             "commit", BranchVerb.OPERATOR_COMMIT,
@@ -39,7 +39,7 @@ final class TransactionPages {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         } catch (XAException e) {
             throw new HttpException(
-                    HttpException.CONFLICT, "transaction was not ended: xid=" + xid + " reason=" + e.getMessage());
+                    HttpException.CONFLICT, "transaction was not completed: xid=" + xid + " reason=" + e.getMessage());
         }
         return Answer.json(Map.of("xid", xid));
     }

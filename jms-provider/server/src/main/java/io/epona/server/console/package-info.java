@@ -1,5 +1,5 @@
 /**
- * The console: a few static pages, and the interface under {@code /api} by which they and others administer the broker. Begin
- * with {@link io.epona.server.console.Console}.
+ * The web console: its static files, and the HTTP API under {@code /api} through which the console and other tools
+ * administer the broker. Entry type: {@link io.epona.server.console.Console}.
  */
 package io.epona.server.console;

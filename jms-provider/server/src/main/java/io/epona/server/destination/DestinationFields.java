@@ -5,7 +5,7 @@ import io.epona.jms.admin.SubscriptionInfo;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What commands show of queues, topics and subscriptions. */
+/** Converts queues, topics and subscriptions to the fields that commands print. */
 final class DestinationFields {
     private DestinationFields() {}
 
@@ -34,7 +34,7 @@ final class DestinationFields {
         return fields;
     }
 
-    /** These fields for people, who see properties in a row with them, and need not see one twice. */
+    /** Flattens the properties into the other fields for key=value output, omitting duplicates. */
     static Map<String, Object> once(Map<String, Object> fields) {
         Map<String, Object> shown = new LinkedHashMap<>(fields);
         if (shown.remove("properties") instanceof Map<?, ?> properties) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "destinations",
         sortOptions = false,
-        description = "Lists, creates, changes, pauses and deletes the queues and topics of a broker that runs.",
+        description = "List, create, configure, pause and delete the queues and topics of a running broker.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {
@@ -29,6 +29,6 @@ public final class DestinationsCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "which command? one of list, create, set, pause, resume, delete, stats");
+                spec.commandLine(), "missing command, expected one of: list, create, set, pause, resume, delete, stats");
     }
 }

@@ -21,10 +21,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         sortOptions = false,
-        description = "Creates queues and topics. What exists stays as it is, but for properties that are given.",
+        description = "Create queues and topics. An existing destination is unchanged, except for the given properties.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:they exist", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:created, or already present", "1:failed", "2:usage error"})
 final class DestinationsCreateCommand implements Callable<Integer>, Verbose {
     @Parameters(paramLabel = "DESTINATION", arity = "1..*", description = "queue://name or topic://name")
     private List<String> destinations;
@@ -32,7 +32,7 @@ final class DestinationsCreateCommand implements Callable<Integer>, Verbose {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A property of each of them, such as maxDeliveries=5; may be repeated.")
+            description = "Set a property on each destination, such as maxDeliveries=5; may be repeated.")
     private List<String> properties = List.of();
 
     @Mixin

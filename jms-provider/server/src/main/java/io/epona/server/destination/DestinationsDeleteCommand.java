@@ -27,15 +27,15 @@ import picocli.CommandLine.Spec;
         name = "delete",
         sortOptions = false,
         description = {
-            "Deletes a queue or topic. One that has messages, consumers or subscriptions is deleted with --force alone:",
-            "then its messages are dropped, and its consumers connect again."
+            "Delete a queue or topic. Requires --force if it has messages, consumers or subscriptions.",
+            "With --force, its messages are discarded and its consumers reconnect."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:it does not exist any more",
-            "1:failed, it is in use, or there is none",
-            "2:command line not understood"
+            "0:deleted",
+            "1:failed, in use, or no such destination",
+            "2:usage error"
         })
 final class DestinationsDeleteCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -44,7 +44,7 @@ final class DestinationsDeleteCommand implements Callable<Integer>, Verbose {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
-    @Option(names = "--force", description = "Deletes it even if it is in use.")
+    @Option(names = "--force", description = "Delete the destination even if it is in use.")
     private boolean isForced;
 
     @Mixin

@@ -22,16 +22,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         sortOptions = false,
-        description = "Lists queues and topics with what is in them.",
+        description = "List queues and topics with their message and consumer counts.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class DestinationsListCommand implements Callable<Integer>, Verbose {
     @Parameters(
             paramLabel = "PATTERN",
             arity = "0..1",
             defaultValue = "",
-            description = "Those whose names fit: * is one word, # any number of words (default: all).")
+            description = "Name pattern: * matches one word, # any number of words (default: all).")
     private String pattern;
 
     @Mixin
@@ -56,7 +56,7 @@ final class DestinationsListCommand implements Callable<Integer>, Verbose {
         return ExitCode.OK;
     }
 
-    /** The last column is there if something is paused, which a first pass finds out. */
+    /** The PAUSED column appears only if a first pass finds a paused destination. */
     private void printTable(EponaAdmin admin, PrintWriter out) throws JMSException {
         List<String> headings = new ArrayList<>(
                 List.of("DESTINATION", "MESSAGES", "IN FLIGHT", "DELAYED", "BYTES", "CONSUMERS", "SUBSCRIPTIONS"));

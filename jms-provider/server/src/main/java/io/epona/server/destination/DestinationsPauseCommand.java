@@ -21,27 +21,27 @@ import picocli.CommandLine.Parameters;
         name = "pause",
         sortOptions = false,
         description = {
-            "Has those wait who send to a queue or topic, or receive from it, until it is resumed, also over restarts.",
-            "Without --senders and --receivers it is both. What is in flight can still be acknowledged."
+            "Pause the producers or consumers of a queue or topic until it is resumed. The pause survives restarts.",
+            "Pauses both by default. In-flight messages can still be acknowledged."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:it is paused", "1:failed, or there is no such destination", "2:command line not understood"})
+        exitCodeList = {"0:paused", "1:failed, or no such destination", "2:usage error"})
 final class DestinationsPauseCommand implements Callable<Integer>, Verbose {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
-    @Option(names = "--senders", description = "Only those who send.")
+    @Option(names = "--senders", description = "Pause producers only.")
     private boolean isForSenders;
 
-    @Option(names = "--receivers", description = "Only those who receive.")
+    @Option(names = "--receivers", description = "Pause consumers only.")
     private boolean isForReceivers;
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "Why; senders and administrators see it.")
+            description = "Reason for the pause, shown to producers and administrators.")
     private String reason;
 
     @Mixin

@@ -14,17 +14,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Ends the pause of a queue or topic. */
+/** Resumes a paused queue or topic. */
 @Command(
         name = "resume",
         sortOptions = false,
-        description = "Lets senders and receivers of a queue or topic go on that is paused.",
+        description = "Resume the producers and consumers of a paused queue or topic.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:it is not paused any more",
-            "1:failed, or there is no such destination",
-            "2:command line not understood"
+            "0:resumed",
+            "1:failed, or no such destination",
+            "2:usage error"
         })
 final class DestinationsResumeCommand implements Callable<Integer>, Verbose {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")

@@ -21,27 +21,27 @@ import picocli.CommandLine.Parameters;
         name = "set",
         sortOptions = false,
         description = {
-            "Gives a queue or topic properties, such as maxDeliveries=5, which count more than the broker's settings",
-            "for its name. What is not named stays as it is."
+            "Set properties of a queue or topic, such as maxDeliveries=5.",
+            "They override the broker's configuration for that name. Other properties are unchanged."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:it has them",
-            "1:failed, one is not allowed, or there is no such destination; nothing has changed",
-            "2:command line not understood"
+            "0:properties set",
+            "1:failed, invalid property, or no such destination; nothing was changed",
+            "2:usage error"
         })
 final class DestinationsSetCommand implements Callable<Integer>, Verbose {
     @Parameters(index = "0", paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
-    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY=VALUE", description = "What to change.")
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY=VALUE", description = "Properties to set.")
     private List<String> properties = List.of();
 
     @Option(
             names = "--unset",
             paramLabel = "KEY",
-            description = "Takes a property back, so that the broker's settings hold again; may be repeated.")
+            description = "Remove a property, so that the broker's configuration applies again; may be repeated.")
     private List<String> keys = List.of();
 
     @Mixin

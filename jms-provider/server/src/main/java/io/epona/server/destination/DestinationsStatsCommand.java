@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "stats",
         sortOptions = false,
-        description = "Shows what is in a queue, or in a topic and in each of its durable subscriptions.",
+        description = "Show the statistics of a queue, or of a topic and each of its durable subscriptions.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed, or there is no such destination", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
 final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
     private static final List<String> LIMITS = List.of("maxMessages", "maxBytes", "maxAgeMs");
 
@@ -64,7 +64,7 @@ final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
         return ExitCode.OK;
     }
 
-    /** What holds, be it set for the destination itself or for its name. */
+    /** Adds the effective limits, whether they come from the destination's properties or from the configuration. */
     private void addLimits(EponaAdmin admin, Map<String, Object> fields) throws JMSException {
         try {
             admin.forEachRow("destinations", destination, row -> addLimits(row, fields));

@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Properties of destinations on the command line. */
+/** Parses and applies destination properties given on the command line. */
 final class PropertyArguments {
     private PropertyArguments() {}
 
-    /** @param arguments each a key, an equals sign and a value, which may be empty */
+    /** @param arguments each of the form key=value, where the value may be empty */
     static Map<String, String> parse(List<String> arguments) throws CommandException {
         Map<String, String> properties = new LinkedHashMap<>();
         for (String argument : arguments) {
@@ -24,7 +24,7 @@ final class PropertyArguments {
             }
             String key = argument.substring(0, at);
             if (properties.put(key, argument.substring(at + 1)) != null) {
-                throw new CommandException(ExitCode.USAGE, "property is there twice: key=" + key, null);
+                throw new CommandException(ExitCode.USAGE, "duplicate property: key=" + key, null);
             }
         }
         return properties;

@@ -23,19 +23,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Looks at what a node needs to reach the other members: their ports, its certificate, and the limits of socket buffers. */
+/**
+ * Checks a cluster node's prerequisites: the ports of the other members, its certificate, and the socket buffer limits.
+ */
 final class ClusterCheck {
     private static final String CLUSTER = "cluster";
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final int FEW_DAYS = 14;
 
-    /** A follower receives the log on these, through sockets that cannot echo a probe. */
+    /** Port offsets on which a follower receives the Raft log. Their sockets cannot echo a probe. */
     private static final Set<Integer> SILENT_OFFSETS = Set.of(2, 3);
 
     private final Path root;
     private final Examination examination;
 
-    /** @param root of the system's files */
+    /** @param root the root of the file system that contains {@code proc} */
     ClusterCheck(Path root, Examination examination) {
         this.root = root;
         this.examination = examination;
@@ -55,7 +57,7 @@ final class ClusterCheck {
                 }
             }
         } catch (IllegalArgumentException | TlsException e) {
-            examination.add(CLUSTER, "settings cannot be used: " + ErrorLine.cause(e), "correct them");
+            examination.add(CLUSTER, "settings are invalid: " + ErrorLine.cause(e), "correct the cluster settings");
         }
         checkBuffer("rmem_max");
         checkBuffer("wmem_max");
@@ -71,7 +73,7 @@ final class ClusterCheck {
                 examination.add(
                         CLUSTER,
                         "certificate expires soon: daysLeft=" + days + " file=" + files.certificate(),
-                        "renew it: the node takes the new file by itself");
+                        "renew it; the node reloads the file automatically");
             }
         }
     }
@@ -90,14 +92,14 @@ final class ClusterCheck {
             if (!blocked.isEmpty()) {
                 examination.add(
                         CLUSTER,
-                        who + "does not answer over UDP: host=" + member.host() + " ports=" + blocked,
+                        who + "does not respond over UDP: host=" + member.host() + " ports=" + blocked,
                         "open UDP " + member.port() + " to " + (member.port() + ClusterMember.PORTS - 1)
-                                + " between the nodes; a node of an earlier release never answers");
+                                + " between the nodes; nodes of older releases do not respond to this probe");
             }
         } catch (IOException e) {
             examination.add(
                     CLUSTER,
-                    who + "cannot be reached: host=" + member.host() + " port=" + member.port() + " cause=" + e,
+                    who + "is unreachable: host=" + member.host() + " port=" + member.port() + " cause=" + e,
                     "start it, or open that TCP port between the nodes");
         }
     }
@@ -111,7 +113,7 @@ final class ClusterCheck {
         if (limit < NetworkSettings.SOCKET_BUFFER_LENGTH) {
             examination.add(
                     CLUSTER,
-                    "socket buffers are too small, so datagrams get lost under load: " + name + "=" + limit,
+                    "socket buffers are too small, so datagrams are dropped under load: " + name + "=" + limit,
                     "sysctl -w net.core." + name + "=" + NetworkSettings.SOCKET_BUFFER_LENGTH);
         }
     }

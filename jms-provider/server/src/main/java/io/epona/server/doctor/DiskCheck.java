@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Looks at the disk that a broker writes to. */
+/** Checks the disk of the data directory: file system type, free space, permissions and fsync latency. */
 final class DiskCheck {
-    /** A client that waits for each confirmation sends a hundred messages a second then. */
+    /** At this fsync latency, a synchronous producer is limited to 100 messages per second. */
     private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** With less than so many files of the journal, the disk is about to be full. */
+    /** The disk counts as nearly full if it has room for fewer segments than this. */
     private static final int FEW_SEGMENTS = 8;
 
     private static final Pattern REMOTE = Pattern.compile("nfs\\d?|cifs|smb\\w*|9p|fuse\\..*");
@@ -23,7 +23,7 @@ final class DiskCheck {
 
     private DiskCheck() {}
 
-    /** @param data the directory, which need not be there */
+    /** @param data the data directory, which need not exist yet */
     static void run(Path data, long segmentLength, Examination examination) {
         Path directory = data;
         while (!Files.exists(directory)) {
@@ -38,22 +38,22 @@ final class DiskCheck {
             long free = disk.usableSpace();
             examination.note("diskFreeBytes", free);
             if (free < FEW_SEGMENTS * segmentLength) {
-                examination.add(DISK, "is nearly full: directory=" + directory + " freeBytes=" + free, "free space");
+                examination.add(DISK, "is nearly full: directory=" + directory + " freeBytes=" + free, "free up disk space");
             }
             if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
                 examination.add(
                         DISK,
-                        "cannot be written by this user: directory=" + directory + " user="
+                        "is not writable by this user: directory=" + directory + " user="
                                 + System.getProperty("user.name"),
-                        "run this as the broker's user, and have the directory belong to that one");
+                        "run this command as the broker's user, and make that user the owner of the directory");
                 return;
             }
             checkSync(disk, type, examination);
         } catch (IOException e) {
             examination.add(
                     DISK,
-                    "does not work: directory=" + directory + " cause=" + ErrorLine.cause(e),
-                    "see the system's log");
+                    "has an I/O error: directory=" + directory + " cause=" + ErrorLine.cause(e),
+                    "check the system log");
         }
     }
 
@@ -61,13 +61,13 @@ final class DiskCheck {
         if (REMOTE.matcher(type).matches()) {
             examination.add(
                     DISK,
-                    "is another machine's: directory=" + directory + " type=" + type,
-                    "keep the data on a disk of this machine: locks and syncs are that machine's word");
+                    "is a network file system: directory=" + directory + " type=" + type,
+                    "use a local disk, because file locks and fsync depend on the remote server");
         } else if (type.equals("overlay")) {
             examination.add(
                     DISK,
-                    "is a container's own, and goes with it: directory=" + directory,
-                    "keep the data in a volume");
+                    "is ephemeral container storage: directory=" + directory,
+                    "mount a volume for the data directory");
         }
     }
 
@@ -79,13 +79,13 @@ final class DiskCheck {
         if (warning != null) {
             examination.add(
                     DISK,
-                    "loses everything with the power, " + warning + ": type=" + type + " syncNs=" + syncNs,
-                    "keep the data on a disk that keeps it");
+                    "loses data on power failure, " + warning + ": type=" + type + " syncNs=" + syncNs,
+                    "move the data directory to persistent storage");
         } else if (syncNs > SLOW_NS) {
             examination.add(
                     DISK,
-                    "is slow, and each confirmation waits for it: syncNs=" + syncNs,
-                    "see what else writes to it, or take one with a write cache that outlives a power loss");
+                    "has a high fsync latency, which delays every confirmation: syncNs=" + syncNs,
+                    "check for competing writers, or use a disk with power-loss protection");
         }
     }
 }

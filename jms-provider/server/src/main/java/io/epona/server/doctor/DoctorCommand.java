@@ -31,25 +31,25 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Looks at everything that a broker depends on. */
+/** {@code epona doctor}: checks a broker's environment. */
 @Command(
         name = "doctor",
         sortOptions = false,
         description = {
-            "Finds what is wrong with what a broker depends on, and says what to do.",
-            "It looks at disk, clock, limits of the system, settings, journal and ports of this machine, and changes",
-            "nothing. The broker may run. For a node of a cluster it also tries the ports of the other members."
+            "Check a broker's environment for problems, and suggest fixes.",
+            "Checks the disk, clock, system limits, configuration, journal and ports, and changes nothing.",
+            "The broker may be running. On a cluster node, also probes the ports of the other members."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:nothing is wrong",
-            "1:failed; standard error says why",
-            "2:command line not understood",
-            "4:something is wrong"
+            "0:no problems found",
+            "1:failed; see standard error",
+            "2:usage error",
+            "4:problems found"
         })
 public final class DoctorCommand implements Callable<Integer>, Verbose {
-    /** What clocks of machines that are kept right may differ by. */
+    /** The clock skew to tolerate between synchronized machines. */
     private static final Duration UNSURE = Duration.ofSeconds(5);
 
     private static final String JOURNAL = "journal";
@@ -57,28 +57,28 @@ public final class DoctorCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "The broker's settings (default: none).")
+    @Option(names = "--config", paramLabel = "FILE", description = "Configuration file of the broker (default: none).")
     private Path configFile;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Its data directory (default: as the settings say, else epona-data).")
+            description = "Data directory (default: from the configuration, otherwise epona-data).")
     private Path data;
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
             description = {
-                "Where the broker is started, since relative paths in its settings begin there",
-                "(default: where one runs with these settings, else the current directory)."
+                "Working directory of the broker, against which relative paths in its configuration are resolved",
+                "(default: that of a broker running with this configuration, otherwise the current directory)."
             })
     private Path directory;
 
-    @Option(names = "--quick", description = "Does not read the journal, which takes a while if it is long.")
+    @Option(names = "--quick", description = "Skip the journal check, which is slow for a large journal.")
     private boolean isQuick;
 
-    @Option(names = "--json", description = "Prints JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Mixin
@@ -105,7 +105,7 @@ public final class DoctorCommand implements Callable<Integer>, Verbose {
             }
             examine(configuration.override(ConfigKey.DATA, data), now);
         } catch (ConfigException e) {
-            examination.add("settings", "cannot be used: " + ErrorLine.cause(e), "put them right, then run this again");
+            examination.add("settings", "are invalid: " + ErrorLine.cause(e), "correct them and run this command again");
         }
         print(spec.commandLine().getOut());
         return examination.findings().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
@@ -144,18 +144,18 @@ public final class DoctorCommand implements Callable<Integer>, Verbose {
                 examination.add(
                         JOURNAL,
                         "is damaged: places=" + health.damagedPlaces(),
-                        "epona journal verify says what that costs: " + journal);
+                        "for details, run epona journal verify " + journal);
             }
             Duration ahead = Duration.between(now, health.lastWritten());
             if (ahead.compareTo(UNSURE) > 0) {
                 examination.add(
                         "clock",
-                        "is behind what the journal says: seconds=" + ahead.toSeconds(),
-                        "set it right before the broker starts: messages would expire late");
+                        "is behind the last timestamp in the journal: seconds=" + ahead.toSeconds(),
+                        "correct the clock before starting the broker, or messages will expire late");
             }
         } catch (IOException | JournalOpenException e) {
             examination.add(
-                    JOURNAL, "cannot be read: " + ErrorLine.rootCause(e), "see epona journal verify " + journal);
+                    JOURNAL, "cannot be read: " + ErrorLine.rootCause(e), "run epona journal verify " + journal);
         }
     }
 

@@ -6,12 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What was seen, and what of it is wrong. */
+/** The facts and findings that {@code epona doctor} collects. */
 final class Examination {
     private final Map<String, Object> facts = new LinkedHashMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    /** @param value text, a number or a truth value; null if it cannot be known here */
+    /** @param value a string, number or boolean; null if it is not available on this system */
     void note(String name, Object value) {
         if (value != null) {
             facts.put(name, value);

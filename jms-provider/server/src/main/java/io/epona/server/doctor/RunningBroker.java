@@ -8,14 +8,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Finds the process that has a data directory. Looks at its lock only from outside: to try it could keep a broker from it. */
+/**
+ * Finds the broker process that is using a journal. It reads the PID file and never tries the lock, because holding the
+ * lock could make a starting broker fail.
+ */
 final class RunningBroker {
-    /** The system says only to the second when it was booted, and so when a process began. */
+    /** The system reports its boot time, and therefore process start times, only to the second. */
     private static final Duration UNSURE = Duration.ofSeconds(2);
 
     private RunningBroker() {}
 
-    /** Its id; empty if no broker runs there. */
+    /** Returns the process ID, or empty if no broker is using the journal. */
     static Optional<Long> pid(Path journal) throws IOException {
         Path file = journal.resolve("journal.pid");
         if (!Files.exists(file)) {
@@ -23,7 +26,7 @@ final class RunningBroker {
         }
         String pid = Files.readString(file, StandardCharsets.US_ASCII).strip();
         Instant noted = Files.getLastModifiedTime(file).toInstant();
-        // A broker that was killed leaves its id, which another process may have by now.
+        // A killed broker leaves its PID file behind, and another process may have reused the ID.
         return Optional.of(pid)
                 .filter(text -> text.matches("\\d{1,18}"))
                 .flatMap(text -> ProcessHandle.of(Long.parseLong(text)))

@@ -16,9 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Looks at what the settings name: files, certificate and ports. */
+/** Checks the files, certificate and ports that the configuration refers to. */
 final class SettingsCheck {
-    /** Authorities that issue for three months want their certificates renewed a month before. */
+    /** Less than the month ahead at which CAs renew their three-month certificates. */
     private static final int FEW_DAYS = 14;
 
     private static final String USERS = "users";
@@ -31,7 +31,7 @@ final class SettingsCheck {
         this.examination = examination;
     }
 
-    /** @param isRunning whether a broker with these settings runs, whose ports are taken therefore */
+    /** @param isRunning whether a broker is running with this configuration, in which case its ports are in use */
     void run(boolean isRunning, Instant now) {
         checkUsers();
         checkCertificate(now);
@@ -50,25 +50,25 @@ final class SettingsCheck {
                 if (UsersFile.isReadableByOthers(file)) {
                     examination.add(
                             USERS,
-                            "can be read by everybody, who may guess passwords: file=" + file,
+                            "file is world-readable, which allows offline password guessing: file=" + file,
                             "chmod o-r " + file);
                 }
             } else if (!configuration.flag(ConfigKey.ANONYMOUS) && isOpen()) {
                 examination.add(
                         USERS,
-                        "are not set, so that everybody who reaches the port may do everything: host="
+                        "are not configured, so anyone who can reach the port has full access: host="
                                 + configuration.text(ConfigKey.HOST),
-                        "epona users add, or set anonymous=true if that is meant");
+                        "run epona users add, or set anonymous=true if this is intended");
             }
             if (configuration.has(ConfigKey.RIGHTS)) {
                 Rights.read(Path.of(configuration.text(ConfigKey.RIGHTS)));
             }
         } catch (IOException | IllegalArgumentException e) {
-            examination.add(USERS, "or their rights cannot be read: " + ErrorLine.cause(e), "put the file right");
+            examination.add(USERS, "or permissions file cannot be read: " + ErrorLine.cause(e), "correct the file");
         }
     }
 
-    /** Whether other machines reach the broker. */
+    /** Whether the broker listens on an address other than loopback. */
     private boolean isOpen() {
         InetSocketAddress address = new InetSocketAddress(configuration.text(ConfigKey.HOST), 0);
         return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
@@ -87,10 +87,10 @@ final class SettingsCheck {
                 examination.add(
                         "certificate",
                         "expires soon: daysLeft=" + days + " file=" + configuration.text(ConfigKey.TLS_CERTIFICATE),
-                        "renew it: the broker takes the new file by itself");
+                        "renew it; the broker reloads the file automatically");
             }
         } catch (TlsException e) {
-            examination.add("certificate", "cannot be used: " + ErrorLine.cause(e), "put the file right");
+            examination.add("certificate", "cannot be used: " + ErrorLine.cause(e), "correct the file");
         }
     }
 
@@ -101,19 +101,19 @@ final class SettingsCheck {
         String host = configuration.text(hostKey);
         int port = configuration.integer(portKey);
         InetSocketAddress address = new InetSocketAddress(host, port);
-        // It does not listen, so a broker that starts meanwhile finds the port free.
+        // Bind without listening, so that a broker starting at the same time can still use the port.
         try (Socket socket = new Socket()) {
             if (address.isUnresolved()) {
-                throw new IOException("host name not known");
+                throw new IOException("unknown host");
             }
             socket.setReuseAddress(true);
             socket.bind(address);
         } catch (IOException e) {
             examination.add(
                     "port",
-                    "cannot be had: " + hostKey.key() + "=" + host + " " + portKey.key() + "=" + port + " cause="
+                    "cannot be bound: " + hostKey.key() + "=" + host + " " + portKey.key() + "=" + port + " cause="
                             + ErrorLine.cause(e),
-                    "end the program that has it, or set another " + portKey.key());
+                    "stop the process that uses it, or change " + portKey.key());
         }
     }
 }

@@ -8,18 +8,21 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Looks at what Linux allows a broker and has done to it. Of other systems it knows nothing. */
+/** Checks the clock, resource limits, memory pressure and CPU throttling of a broker's process. Linux only. */
 final class SystemCheck {
-    /** What a broker has open besides its clients: libraries, segments, ports. It also leaves an eighth of the limit free. */
+    /**
+     * File descriptors that a broker needs apart from client sockets: libraries, segments and listening ports. The
+     * broker also keeps an eighth of the limit in reserve.
+     */
     private static final int OWN_FILES = 200;
 
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
-    /** Less than that a JVM does not miss. */
+    /** Swap usage up to this size does not affect a JVM. */
     private static final long LITTLE_SWAP = 16 * MIB;
 
     private static final long LITTLE_MEMORY = 256 * MIB;
-    /** Besides its heap, a JVM takes memory for code, threads and buffers. */
+    /** A JVM needs memory outside its heap for code, threads and buffers. */
     private static final double HEAP_SHARE = 0.8;
 
     private static final double THROTTLED_SHARE = 0.05;
@@ -33,10 +36,10 @@ final class SystemCheck {
     private final Examination examination;
 
     /**
-     * A check of a system.
+     * Creates a check.
      *
-     * @param root of its files
-     * @param process id of the broker, or {@code self}: this one then stands for it
+     * @param root the root of the file system that contains {@code proc} and {@code sys}
+     * @param process the broker's process ID, or {@code self} to check this process in its place
      */
     SystemCheck(Path root, String process, Examination examination) {
         this.root = root;
@@ -45,10 +48,10 @@ final class SystemCheck {
     }
 
     /**
-     * Notes what there is, and what is too little.
+     * Adds the system's facts and findings to the report.
      *
-     * @param connections how many clients the broker is to serve
-     * @param heap how far its heap may grow
+     * @param connections the configured connection limit
+     * @param heap the maximum heap size
      */
     void run(int connections, long heap) {
         checkClock();
@@ -63,15 +66,15 @@ final class SystemCheck {
         if (source.strip().matches(SLOW_CLOCKS)) {
             examination.add(
                     "clock",
-                    "is slow to read: source=" + source.strip(),
-                    "have the kernel use tsc, or the clock of the virtual machine");
+                    "source is slow: source=" + source.strip(),
+                    "configure the kernel to use tsc or the hypervisor's clock source");
         }
         Path synchronizing = root.resolve("run/systemd/timesync");
         if (Files.isDirectory(synchronizing) && !Files.exists(synchronizing.resolve("synchronized"))) {
             examination.add(
                     "clock",
-                    "has not been set by a time server: expiry and delays of messages go by it",
-                    "see timedatectl timesync-status");
+                    "is not synchronized with a time server, which affects message expiry and delivery delays",
+                    "check timedatectl timesync-status");
         }
     }
 
@@ -81,8 +84,8 @@ final class SystemCheck {
         if (limit != null && limit - limit / 8 < connections + OWN_FILES) {
             examination.add(
                     "open files",
-                    "are too few for limits.connections: limit=" + limit + " connections=" + connections,
-                    "raise it, by ulimit -n or LimitNOFILE= of the service, or lower limits.connections");
+                    "limit is too low for limits.connections: limit=" + limit + " connections=" + connections,
+                    "raise it with ulimit -n or the service's LimitNOFILE=, or lower limits.connections");
         }
     }
 
@@ -93,7 +96,7 @@ final class SystemCheck {
         examination.note("memoryAvailableBytes", available);
         examination.note("heapLimitBytes", heap);
         if (available != null && available < LITTLE_MEMORY) {
-            examination.add(MEMORY, "is nearly used up: availableBytes=" + available, "see what takes it");
+            examination.add(MEMORY, "is nearly exhausted: availableBytes=" + available, "check which processes use it");
         }
         Long limit = null;
         long killed = 0;
@@ -110,15 +113,15 @@ final class SystemCheck {
         if (limit != null && heap > HEAP_SHARE * limit) {
             examination.add(
                     MEMORY,
-                    "allowed is little more than the heap, so that the system may kill the broker: limitBytes=" + limit
+                    "limit is too close to the heap size, so the OOM killer may stop the broker: limitBytes=" + limit
                             + " heapLimitBytes=" + heap,
-                    "lower -Xmx in EPONA_JAVA_OPTS, or allow more");
+                    "lower -Xmx in EPONA_JAVA_OPTS, or raise the memory limit");
         }
         if (killed > 0) {
             examination.add(
                     MEMORY,
-                    "has run out, and the system has killed processes: count=" + killed,
-                    "allow more, or lower -Xmx in EPONA_JAVA_OPTS");
+                    "was exhausted, and the OOM killer stopped processes: count=" + killed,
+                    "raise the memory limit, or lower -Xmx in EPONA_JAVA_OPTS");
         }
         checkSwap();
     }
@@ -129,8 +132,8 @@ final class SystemCheck {
         if (swapped != null && swapped > LITTLE_SWAP) {
             examination.add(
                     "swap",
-                    "has parts of the broker, which stands still when it needs them: bytes=" + swapped,
-                    "free memory, then swapoff -a, or set vm.swappiness=1");
+                    "holds pages of the broker, which stalls when it accesses them: bytes=" + swapped,
+                    "free up memory, then run swapoff -a or set vm.swappiness=1");
         }
     }
 
@@ -145,14 +148,14 @@ final class SystemCheck {
                     && throttled > THROTTLED_SHARE * periods) {
                 examination.add(
                         "processor",
-                        "is taken away from the broker time and again: throttled=" + throttled + " periods=" + periods,
-                        "raise its quota, such as CPUQuota= of the service or the limit of the container");
+                        "is frequently throttled: throttled=" + throttled + " periods=" + periods,
+                        "raise the CPU quota, such as the service's CPUQuota= or the container's limit");
                 return;
             }
         }
     }
 
-    /** The control groups that a controller has the process in, its own first. */
+    /** Returns the process's cgroup for a controller, followed by its ancestors. */
     private List<Path> groups(String controller) {
         List<Path> groups = new ArrayList<>();
         for (String line : text("proc/" + process + "/cgroup").split("\n")) {
@@ -175,7 +178,10 @@ final class SystemCheck {
         return found == null ? null : found * KIB;
     }
 
-    /** The number that a pattern finds in a file; null if there is none, or none that fits. */
+    /**
+     * Returns the number that the pattern captures in a file, or null if there is no match or it is too large for a
+     * long.
+     */
     private Long number(String file, String pattern) {
         Matcher matcher = Pattern.compile(pattern).matcher(text(file));
         boolean isFound = matcher.find()
@@ -183,7 +189,7 @@ final class SystemCheck {
         return isFound ? Long.valueOf(matcher.group(1)) : null;
     }
 
-    /** Empty if the file is not there or not for this user. */
+    /** Returns the file's content, or an empty string if it is missing or unreadable. */
     private String text(String file) {
         try {
             return Files.readString(root.resolve(file));

@@ -1,5 +1,5 @@
 /**
- * The command {@code epona doctor}: what around a broker is not as it should be, whether it runs or not. Begin with
- * {@link io.epona.server.doctor.DoctorCommand}.
+ * {@code epona doctor}: checks a broker's environment, whether or not the broker is running. Entry type: {@link
+ * io.epona.server.doctor.DoctorCommand}.
  */
 package io.epona.server.doctor;

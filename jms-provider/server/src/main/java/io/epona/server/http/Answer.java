@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** An HTTP response as a handler describes it. Its body is generated while it is sent. */
+/** An HTTP response as returned by a handler. Its body is generated while it is sent. */
 public record Answer(int status, String type, Body content, Map<String, String> headers) {
     private static final int OK = 200;
     private static final String JSON = "application/json";
@@ -36,7 +36,7 @@ public record Answer(int status, String type, Body content, Map<String, String> 
         this(status, type, out -> out.write(body), headers);
     }
 
-    /** @param value as {@link Json#write} takes it */
+    /** @param value of a type that {@link Json#write} accepts */
     public static Answer json(Object value) {
         return json(OK, value);
     }
@@ -89,7 +89,7 @@ public record Answer(int status, String type, Body content, Map<String, String> 
         return new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
     }
 
-    /** In one line, what is wrong. */
+    /** An error response with a one-line message. */
     static Answer error(int status, String problem) {
         return json(status, Map.of("error", problem));
     }

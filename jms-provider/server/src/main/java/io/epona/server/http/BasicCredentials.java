@@ -22,10 +22,10 @@ record BasicCredentials(String user, String password) {
                     return new BasicCredentials(text.substring(0, colon), text.substring(colon + 1));
                 }
             } catch (IllegalArgumentException e) {
-                throw new HttpException(HttpException.UNAUTHORIZED, "user and password are not in Base64", e);
+                throw new HttpException(HttpException.UNAUTHORIZED, "credentials are not valid Base64", e);
             }
         }
-        throw new HttpException(HttpException.UNAUTHORIZED, "give user and password as HTTP Basic has it");
+        throw new HttpException(HttpException.UNAUTHORIZED, "HTTP Basic authentication is required");
     }
 
     boolean isAnonymous() {

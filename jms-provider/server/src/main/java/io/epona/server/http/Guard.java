@@ -5,10 +5,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * Keeps web pages of others from using the browser of somebody who may ask this port: such a page can have requests sent
- * here, and can give a name of its own this address.
- */
+/** Protects the HTTP port against cross-site request forgery (CSRF) and DNS rebinding. */
 final class Guard {
     private static final Pattern ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.%]+\\]");
     private static final Pattern PORT = Pattern.compile(":\\d*$");
@@ -20,10 +17,11 @@ final class Guard {
     private final boolean isLocal;
 
     /**
-     * A guard of one port.
+     * Creates the guard of one port.
      *
-     * @param ownName the name or address that the port was given
-     * @param isLocal whether only this machine can ask, perhaps without a password. Elsewhere the certificate has the names
+     * @param ownName the configured host name or address of the port
+     * @param isLocal whether the port is bound to loopback, where it may have no authentication; on other addresses,
+     *     the TLS certificate restricts the host names
      */
     Guard(String ownName, boolean isLocal) {
         this.isLocal = isLocal;
@@ -33,13 +31,13 @@ final class Guard {
     void check(String method, HttpHeaders headers) throws HttpException {
         String host = headers.get("Host");
         if (host == null) {
-            // No browser sends such a request.
+            // Browsers always send a Host header.
             return;
         }
         String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
         if (isLocal && !ADDRESS.matcher(name).matches() && !name.equals("localhost") && !name.equals(ownName)) {
             throw new HttpException(
-                    HttpException.FORBIDDEN, "call this port by its address or by http.host: host=" + host);
+                    HttpException.FORBIDDEN, "Host header must be an IP address, localhost or http.host: host=" + host);
         }
         if (HARMLESS.contains(method)) {
             return;
@@ -52,7 +50,7 @@ final class Guard {
                         || origin.equalsIgnoreCase("https://" + host)
                 : OWN_SITES.contains(site);
         if (!isOwn) {
-            throw new HttpException(HttpException.FORBIDDEN, "another site's page sent this: origin=" + origin);
+            throw new HttpException(HttpException.FORBIDDEN, "cross-site request rejected: origin=" + origin);
         }
     }
 }

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows down who guesses passwords: the more often somebody at one address has failed of late with one name, the longer neither
- * is asked of the broker again. Nobody else notices, and no thread waits. Thread-safe.
+ * Throttles password guessing with exponential backoff per address and user name. During the backoff, attempts are
+ * rejected without reaching the broker. Other callers are not affected, and no thread blocks. Thread-safe.
  */
 final class GuessBrake {
     private static final int LIMIT = 1024;
@@ -14,11 +14,11 @@ final class GuessBrake {
     private static final int MAX_DOUBLINGS = 5;
     private static final long MEMORY_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The oldest first. */
+    /** Ordered by last failure, oldest first. */
     private final Map<String, Failures> byGuesser = new LinkedHashMap<>();
 
     private record Failures(int count, long lastNs) {
-        /** A first failure is a slip. */
+        /** The first failure is not penalized, since it is probably a typo. */
         long pauseNs() {
             return count == 1 ? 0 : TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MS << Math.min(MAX_DOUBLINGS, count - 2));
         }
@@ -30,7 +30,7 @@ final class GuessBrake {
         if (failures != null && System.nanoTime() - failures.lastNs() < failures.pauseNs()) {
             throw new HttpException(
                     HttpException.TOO_MANY_REQUESTS,
-                    "too many wrong passwords, try again in a few seconds: user=" + user);
+                    "too many failed logins, try again in a few seconds: user=" + user);
         }
     }
 

@@ -4,9 +4,9 @@ import io.epona.broker.EponaBroker;
 import java.util.Map;
 import java.util.Optional;
 
-/** The probes for whatever restarts the process, sends clients to it, or restarts a cluster node by node. */
+/** The liveness, readiness and cluster membership probes, for supervisors, load balancers and rolling restarts. */
 final class Health {
-    /** A loop that has not come round in this time will not. */
+    /** An event loop that does not respond within this time is considered stuck. */
     private static final long DEAD_MS = 10_000;
 
     private static final long BUSY_MS = 2_000;
@@ -17,7 +17,7 @@ final class Health {
         this.local = local;
     }
 
-    /** A broker is live while it starts, since recovery can take long. So is a node that does not lead. */
+    /** A broker is live during startup, since recovery can take long. So is a node that is not the leader. */
     Answer live(Request request) {
         Optional<EponaBroker> broker = local.broker();
         // A broker that stops during the wait is not stuck.
@@ -31,7 +31,7 @@ final class Health {
         return isServing ? status("ready") : unavailable(local.unavailability());
     }
 
-    /** Whether the node counts towards the quorum. For a single broker, whether it is ready. */
+    /** Reports whether the node counts towards the quorum. For a single broker, this equals readiness. */
     Answer member(Request request) {
         if (!local.isClustered()) {
             return ready(request);

@@ -42,7 +42,7 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         /** A handler is running. The idle timeout does not apply: a streamed response has its own. */
         WORKING,
         ANSWERING,
-        /** The last answer is on its way, and nothing more is heard. */
+        /** The last response is being sent; further requests are ignored. */
         ENDING
     }
 
@@ -101,7 +101,7 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
                     .execute(() ->
                             run(context, response, () -> pages.respond(request, call.hasBody(), address, response)));
         } catch (RejectedExecutionException e) {
-            reject(context, response, Answer.error(HttpException.UNAVAILABLE, "too many requests at once"));
+            reject(context, response, Answer.error(HttpException.UNAVAILABLE, "too many concurrent requests"));
             return;
         }
         // Set last: if anything above throws, the idle timeout still closes the socket.
@@ -112,7 +112,7 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         int status = cause instanceof TooLongHttpLineException
                 ? HttpException.ADDRESS_TOO_LONG
                 : cause instanceof TooLongFrameException ? HttpException.HEADERS_TOO_LONG : HttpException.BAD_REQUEST;
-        return Answer.error(status, "request not understood: " + cause.getMessage());
+        return Answer.error(status, "malformed request: " + cause.getMessage());
     }
 
     private void reject(ChannelHandlerContext context, Response response, Answer error) {
@@ -152,7 +152,7 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
             state = State.LISTENING;
             goOn(context);
         } else if (isSuccess && context.channel() instanceof DuplexChannel socket) {
-            // To close at once what still brings data would take the answer from the client's hands.
+            // Half-close: closing while data still arrives would reset the connection and discard the response.
             socket.shutdownOutput();
             context.channel().config().setAutoRead(true);
         } else {
@@ -165,7 +165,7 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
         boolean isEnd = event instanceof ChannelInputShutdownEvent;
         hasClientEnded |= isEnd;
         boolean isIdle = isEnd && (state == State.LISTENING || state == State.ENDING);
-        // Nothing was sent for a while, and the client is not the one who waits.
+        // Nothing was sent within the timeout, and no handler is running.
         boolean isSlow = event instanceof IdleStateEvent && state != State.WORKING;
         if (isIdle || isSlow) {
             context.close();
@@ -174,7 +174,7 @@ final class HttpCalls extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOGGER.debug("client is cut off: peer={} cause={}", context.channel().remoteAddress(), cause.toString());
+        LOGGER.debug("closing HTTP connection: peer={} cause={}", context.channel().remoteAddress(), cause.toString());
         context.close();
     }
 }

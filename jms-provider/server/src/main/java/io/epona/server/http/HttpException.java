@@ -1,28 +1,28 @@
 package io.epona.server.http;
 
-/** A request that is not granted; the message is for whoever sent it. */
+/** Fails a request with an HTTP error status. The message is sent to the client. */
 public final class HttpException extends Exception {
-    /** What was asked makes no sense. */
+    /** The request is invalid. */
     public static final int BAD_REQUEST = 400;
-    /** Who asks? */
+    /** Credentials are missing or wrong. */
     static final int UNAUTHORIZED = 401;
-    /** Whoever asks may not. */
+    /** The caller lacks permission. */
     static final int FORBIDDEN = 403;
-    /** There is no such thing. */
+    /** The resource does not exist. */
     public static final int NOT_FOUND = 404;
-    /** The thing does not do that. */
+    /** The resource does not support the method. */
     static final int METHOD_NOT_ALLOWED = 405;
-    /** It is in use. */
+    /** The request conflicts with the resource's state, for example because it is in use. */
     public static final int CONFLICT = 409;
-    /** The address is longer than any that makes sense. */
+    /** The request URI is too long. */
     static final int ADDRESS_TOO_LONG = 414;
-    /** There is too much in front of what is asked. */
+    /** The request headers are too large. */
     static final int HEADERS_TOO_LONG = 431;
-    /** Whoever asks has given wrong passwords too often. */
+    /** The caller has had too many failed logins. */
     static final int TOO_MANY_REQUESTS = 429;
-    /** A bug. */
+    /** An unexpected server error. */
     static final int INTERNAL_ERROR = 500;
-    /** The broker cannot, for now. */
+    /** The broker is temporarily unavailable. */
     public static final int UNAVAILABLE = 503;
 
     private static final long serialVersionUID = 1L;

@@ -40,17 +40,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port for those who look after a broker. It is open before the broker is, so that it can say that one is starting.
- * Thread-safe.
+ * The HTTP server for health probes, metrics and the console. It starts before the broker, so that probes can report a
+ * broker that is still starting. Thread-safe.
  */
 public final class HttpPort implements AutoCloseable {
-    /** The one that is tried if none is configured. */
+    /** The port to try if none is configured. */
     static final int DEFAULT_PORT = Protocol.DEFAULT_PORT + 1;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
     /** How long a client may take to send a request, or to accept the next chunk of a response. */
     private static final long TIMEOUT_MS = 10_000;
-    /** Left to itself, the kernel buffers megabytes for each slow client, and hides its progress. */
+    /** By default, the kernel buffers megabytes for each slow client, which hides its progress. */
     private static final int SEND_BUFFER_SIZE = 128 * 1024;
 
     private static final int MAX_SOCKETS = 1024;
@@ -61,7 +61,7 @@ public final class HttpPort implements AutoCloseable {
 
     private final String host;
     private final long timeoutMs;
-    /** Null for no TLS. */
+    /** Null without TLS. */
     private final SSLContext tls;
 
     private final String vmName = "epona-http-" + UUID.randomUUID();
@@ -91,10 +91,10 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /**
-     * Opens the port that is configured; if none is, the usual one or, where that is taken, any other.
+     * Binds the configured port. If none is configured, binds the default port, or any free port if that is in use.
      *
-     * @param more pages besides those for health checks and Prometheus
-     * @throws IOException if the port cannot be had, saying which
+     * @param more routes in addition to the health probes and metrics
+     * @throws IOException if the port cannot be bound
      */
     public static HttpPort open(Configuration configuration, List<Route> more) throws IOException {
         return open(configuration, more, TIMEOUT_MS);
@@ -104,13 +104,13 @@ public final class HttpPort implements AutoCloseable {
         String host = configuration.text(ConfigKey.HTTP_HOST);
         InetSocketAddress address = new InetSocketAddress(host, 0);
         if (address.isUnresolved()) {
-            throw new IOException("host name not known: http.host=" + host);
+            throw new IOException("unknown host: http.host=" + host);
         }
         boolean isLocal = address.getAddress().isLoopbackAddress();
         Optional<ServerTls> tls = ConfiguredBroker.tls(configuration);
         if (!isLocal && (tls.isEmpty() || !configuration.has(ConfigKey.USERS))) {
             throw new IOException(
-                    "HTTP is served to other machines if there are users and tls.certificate: http.host=" + host);
+                    "HTTP on a non-loopback address requires users and tls.certificate: http.host=" + host);
         }
         HttpPort port =
                 new HttpPort(configuration, isLocal, tls.isEmpty() ? null : context(tls.get()), more, timeoutMs);
@@ -126,7 +126,10 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
-    /** Users have passwords, so nobody is asked for a certificate, whatever the broker's own port does. */
+    /**
+     * HTTP users authenticate with passwords, so client certificates are never requested, whatever the broker's port
+     * does.
+     */
     private static SSLContext context(ServerTls tls) throws IOException {
         TlsFiles files = tls.files();
         try {
@@ -144,7 +147,7 @@ public final class HttpPort implements AutoCloseable {
         int brokerPort = configuration.integer(ConfigKey.PORT);
         int port = configuration.integer(ConfigKey.HTTP_PORT);
         if (!isChosen && (brokerPort == 0 || brokerPort == port)) {
-            // Who starts many brokers has no use for one port, and the broker itself comes first.
+            // Brokers on ephemeral ports would compete for the default HTTP port, and the broker's port has priority.
             port = 0;
         }
         try {
@@ -154,7 +157,7 @@ public final class HttpPort implements AutoCloseable {
                 throw new IOException(
                         "cannot listen: http.host=" + host + " http.port=" + port + " cause=" + e.getMessage(), e);
             }
-            LOGGER.info("HTTP port is in use, another one is taken: port={}", port);
+            LOGGER.info("default HTTP port is in use, using a free port instead: port={}", port);
             bind(0);
         }
     }
@@ -206,14 +209,14 @@ public final class HttpPort implements AutoCloseable {
                         new HttpCalls(pages, timeoutMs));
     }
 
-    /** The name by which the broker must serve clients of this JVM. */
+    /** Returns the name under which the broker must accept in-VM connections from this server. */
     public String vmName() {
         return vmName;
     }
 
-    /** The broker serves. */
+    /** Called when the broker starts serving clients. */
     public void onStarted(EponaBroker broker) {
-        // Connections to the broker of an earlier term have failed for good.
+        // Connections to the broker of an earlier term have failed permanently.
         logins.clear();
         local.onStarted(broker);
         if (local.isClustered()) {
@@ -233,12 +236,12 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
-    /** The process is this node of a cluster. */
+    /** Called when this process has started as a cluster node. */
     public void onStarted(BrokerNode node) {
         local.onStarted(node);
     }
 
-    /** Where it is. */
+    /** Returns the base URL. */
     public String url() {
         String name = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
         return (tls == null ? "http://" : "https://") + name + ":"

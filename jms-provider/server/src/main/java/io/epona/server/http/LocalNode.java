@@ -6,12 +6,15 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.users.Users;
 import java.util.Optional;
 
-/** What runs behind the port: a single broker, or a node of a cluster, which has a broker only while it leads. Thread-safe. */
+/**
+ * The state of the process as the HTTP server sees it: a single broker, or a cluster node, which has a broker only
+ * while it is the leader. Thread-safe.
+ */
 final class LocalNode {
     private final boolean isConfiguredAsNode;
     /** Null for a single broker, and while the node starts. */
     private volatile BrokerNode node;
-    /** The one that was started last; null before the first. */
+    /** The most recently started broker; null before the first. */
     private volatile EponaBroker broker;
 
     LocalNode(boolean isConfiguredAsNode) {
@@ -30,13 +33,13 @@ final class LocalNode {
         return isConfiguredAsNode || node != null;
     }
 
-    /** Empty while it starts or follows, and once it has stopped. */
+    /** Returns empty during startup, on a follower, and after the broker has stopped. */
     Optional<EponaBroker> broker() {
         return Optional.ofNullable(broker)
                 .filter(started -> !started.isClosed() && started.failure().isEmpty());
     }
 
-    /** The broker of a node also fails when it loses the leadership, which the node survives. */
+    /** A node's broker also fails when it loses leadership, which is not a failure of the node. */
     boolean hasFailed() {
         return isClustered()
                 ? Optional.ofNullable(node).flatMap(BrokerNode::failure).isPresent()
@@ -58,7 +61,7 @@ final class LocalNode {
         return Optional.ofNullable(node).flatMap(BrokerNode::users);
     }
 
-    /** Why no broker serves here. */
+    /** Describes why no broker is serving here. */
     String unavailability() {
         if (isStandby()) {
             return "node does not serve clients: " + role();

@@ -9,7 +9,8 @@ import jakarta.jms.JMSException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The way to the broker of one who was recognised: what the broker allows a client of this name, it allows here. Any thread.
+ * An authenticated HTTP user's connection to the broker. It has the same permissions as a JMS client of that user.
+ * Thread-safe.
  */
 public final class Login implements AutoCloseable {
     private final String uri;
@@ -20,7 +21,7 @@ public final class Login implements AutoCloseable {
     /** One for the cache, and one for each request in progress: a streamed response may outlast the cache entry. */
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** @param user null for none */
+    /** @param user null for anonymous access */
     Login(String uri, String user, String password) throws JMSException {
         this.uri = uri;
         this.user = user;
@@ -33,12 +34,12 @@ public final class Login implements AutoCloseable {
         return admin;
     }
 
-    /** A connection that the caller closes. */
+    /** Opens a JMS connection, which the caller must close. */
     public Connection connect() throws JMSException {
         return new EponaConnectionFactory(uri).createConnection(user, password);
     }
 
-    /** Where branches of distributed transactions are listed and decided. */
+    /** Returns a client for listing and resolving XA branches. */
     public BranchDesk transactions() throws JMSException {
         return BranchDesk.of(EponaUri.parse(uri), user, password);
     }

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Who has asked of late. It is the broker that knows users and passwords, and to prove one takes a while; so a connection is
- * kept for some minutes, for all who come with the same name and password. Thread-safe.
+ * Caches the broker connections of recent HTTP callers. The broker verifies passwords, which is slow, so requests with
+ * the same address and credentials share a connection for a few minutes. Thread-safe.
  */
 final class Logins implements AutoCloseable {
-    /** Then the broker is asked again whether name and password are right. */
+    /** After this time, the credentials are authenticated again. */
     private static final long LIFETIME_S = 300;
 
     private static final int LIMIT = 32;
@@ -23,7 +23,7 @@ final class Logins implements AutoCloseable {
     private final GuessBrake brake = new GuessBrake();
     private final NodeAccess nodeAccess = new NodeAccess(brake);
     private final LocalNode local;
-    /** By address and header, so that the broker knows for whom it works. */
+    /** Keyed by client address and Authorization header, so that the broker knows each caller's address. */
     private final Map<String, Login> byHeader = new LinkedHashMap<>();
 
     private final ScheduledThreadPoolExecutor cleaner = new ScheduledThreadPoolExecutor(1, task -> {
@@ -32,7 +32,7 @@ final class Logins implements AutoCloseable {
         return thread;
     });
 
-    /** @param vmName of the broker, within this JVM */
+    /** @param vmName the broker's name for in-VM connections */
     Logins(String vmName, LocalNode local) {
         this.local = local;
         this.vmName = vmName;
@@ -42,11 +42,11 @@ final class Logins implements AutoCloseable {
     }
 
     /**
-     * The way to the broker of whoever sent a header {@code Authorization}; blocks if that is not known. The caller
-     * closes it.
+     * Returns the login for an {@code Authorization} header, which the caller must close. Blocks to authenticate on a
+     * cache miss.
      *
-     * @param header null for none
-     * @param address where that was
+     * @param header null if the request has none
+     * @param address the client's address
      */
     Login acquire(String header, String address) throws HttpException {
         if (local.isStandby()) {
@@ -106,9 +106,9 @@ final class Logins implements AutoCloseable {
     }
 
     /**
-     * What the broker has refused, in terms of HTTP.
+     * Maps an exception from the broker to an HTTP status.
      *
-     * @param isKnown whether whoever asked has said who it is
+     * @param isKnown whether the request had credentials
      */
     static HttpException refusal(JMSException e, boolean isKnown) {
         String code = e.getErrorCode() == null ? "" : e.getErrorCode();

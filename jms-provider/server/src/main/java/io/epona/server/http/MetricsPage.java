@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What Prometheus asks for. */
+/** Serves the Prometheus scrape endpoint. */
 final class MetricsPage implements Page {
-    /** With more, each queue costs Prometheus fifteen series, whether anything happens in it or not. */
+    /** Each destination adds fifteen time series, even if it is idle. */
     private static final int DEFAULT_DESTINATIONS = 100;
 
     private static final int MAX_DESTINATIONS = 1_000_000;

@@ -25,11 +25,13 @@ final class NodeAccess {
         this.brake = brake;
     }
 
-    /** Rejects whoever has neither the role {@code monitor} nor the permission to administer the broker. May block. */
+    /**
+     * Rejects a caller who has neither the role {@code monitor} nor the permission to administer the broker. May block.
+     */
     void requireMonitor(Users users, BasicCredentials credentials, String address) throws HttpException {
         if (credentials.isAnonymous()) {
             if (!users.isAnonymousAllowed() || !users.isMonitor(null)) {
-                throw new HttpException(HttpException.UNAUTHORIZED, "give user and password");
+                throw new HttpException(HttpException.UNAUTHORIZED, "authentication required");
             }
             return;
         }

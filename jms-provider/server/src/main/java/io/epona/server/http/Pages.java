@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the page for a request, and says in one line what is wrong if there is none or it fails. */
+/** Routes each request to its handler, and sends a one-line error if there is none or the handler fails. */
 final class Pages implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Pages.class);
 
@@ -24,7 +24,7 @@ final class Pages implements AutoCloseable {
 
     private final Map<Workload, HandlerPool> pools = new EnumMap<>(Workload.class);
 
-    /** @param all of two routes with the same method and path, the later one counts */
+    /** @param all the routes; a later one replaces an earlier one with the same method and path */
     Pages(Guard guard, Logins logins, List<Route> all) {
         this.guard = guard;
         this.logins = logins;
@@ -48,10 +48,10 @@ final class Pages implements AutoCloseable {
     }
 
     /**
-     * Runs the page of a request and sends its response, or an error response if the page fails before the response is
-     * committed. After a later failure the response stays incomplete, and the caller must abort it. Blocks.
+     * Runs the handler of a request and sends its response, or an error response if the handler fails before the
+     * response is committed. After a later failure the response stays incomplete, and the caller must abort it. Blocks.
      *
-     * @param address of the client
+     * @param address the client's address
      */
     void respond(HttpRequest http, boolean hasBody, String address, Response response)
             throws IOException, JMSException {
@@ -92,7 +92,7 @@ final class Pages implements AutoCloseable {
         if (route == null) {
             throw new HttpException(
                     HttpException.METHOD_NOT_ALLOWED,
-                    "page does not do that: method=" + method + " allowed=" + byMethod.keySet());
+                    "method not allowed: method=" + method + " allowed=" + byMethod.keySet());
         }
         return route;
     }

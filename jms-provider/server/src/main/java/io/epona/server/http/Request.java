@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What is asked. All parameters are in the query string. Confined to one thread. */
+/** An HTTP request as a handler sees it. All parameters are in the query string. Confined to one thread. */
 public final class Request implements AutoCloseable {
     private static final Pattern SERVER = Pattern.compile("(?i)^https?://[^/?]*");
 
@@ -22,11 +22,11 @@ public final class Request implements AutoCloseable {
     private Login login;
 
     /**
-     * Reads what is asked.
+     * Parses a request target.
      *
-     * @param target path and parameters, perhaps behind the server's name, as a proxy says it
-     * @param address where whoever asks is
-     * @throws HttpException if that is not understood
+     * @param target the path and query, in absolute form if it comes from a proxy
+     * @param address the client's address
+     * @throws HttpException if the target is malformed
      */
     Request(String target, HttpHeaders headers, String address, Logins logins) throws HttpException {
         this.headers = headers;
@@ -34,7 +34,7 @@ public final class Request implements AutoCloseable {
         this.logins = logins;
         int mark = target.indexOf('?');
         if (!pathOf(target).startsWith("/")) {
-            throw new HttpException(HttpException.BAD_REQUEST, "address must have a path: " + target);
+            throw new HttpException(HttpException.BAD_REQUEST, "request target must have a path: " + target);
         }
         if (mark >= 0 && mark < target.length() - 1) {
             for (String parameter : target.substring(mark + 1).split("&")) {
@@ -51,10 +51,10 @@ public final class Request implements AutoCloseable {
     }
 
     /**
-     * Rejects whatever a page that changes something would silently ignore. An ignored filter would widen the change, as from one
-     * message to a whole queue.
+     * Rejects any input that a modifying handler would silently ignore. An ignored filter would widen the change, for
+     * example from one message to a whole queue.
      *
-     * @param known the parameters that the page reads
+     * @param known the parameters that the handler reads
      */
     void requireStrict(List<String> known, boolean hasBody) throws HttpException {
         if (hasBody) {
@@ -88,11 +88,11 @@ public final class Request implements AutoCloseable {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new HttpException(
-                    HttpException.BAD_REQUEST, "parameter not understood: " + text + " reason=" + e.getMessage(), e);
+                    HttpException.BAD_REQUEST, "malformed parameter: " + text + " reason=" + e.getMessage(), e);
         }
     }
 
-    /** Asks the broker as whoever sent the request. */
+    /** Authenticates the caller, and returns their connection to the broker. */
     public Login login() throws HttpException {
         if (login == null) {
             login = logins.acquire(header("Authorization"), address);
@@ -114,23 +114,23 @@ public final class Request implements AutoCloseable {
         }
     }
 
-    /** Null if it is not there. */
+    /** Returns null if the header is absent. */
     String header(String name) {
         return headers.get(name);
     }
 
-    /** All values of a parameter, none if it is not there. */
+    /** Returns all values of a parameter, or an empty list. */
     public List<String> all(String name) {
         return parameters.getOrDefault(name, List.of());
     }
 
-    /** The value of a parameter. */
+    /** Returns the first value of a parameter, or the default. */
     public String text(String name, String defaultValue) {
         List<String> values = all(name);
         return values.isEmpty() ? defaultValue : values.get(0);
     }
 
-    /** The value of a parameter that must be there. */
+    /** Returns the value of a required parameter. */
     public String require(String name) throws HttpException {
         String value = text(name, "");
         if (value.isEmpty()) {
@@ -139,7 +139,7 @@ public final class Request implements AutoCloseable {
         return value;
     }
 
-    /** The value of a parameter that is {@code true} or {@code false}; false if it is not there. */
+    /** Returns a boolean parameter, which defaults to false. */
     public boolean flag(String name) throws HttpException {
         String value = text(name, "false");
         if (!value.equals("true") && !value.equals("false")) {
@@ -148,7 +148,7 @@ public final class Request implements AutoCloseable {
         return value.equals("true");
     }
 
-    /** The value of a parameter that is a number from 0 to a limit. */
+    /** Returns an integer parameter in the range from 0 to {@code max}. */
     public int number(String name, int defaultValue, int max) throws HttpException {
         String value = text(name, Integer.toString(defaultValue));
         if (!value.matches("\\d{1,9}") || Integer.parseInt(value) > max) {

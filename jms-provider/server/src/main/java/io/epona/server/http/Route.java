@@ -3,11 +3,11 @@ package io.epona.server.http;
 import java.util.List;
 
 /**
- * A page and where it is.
+ * Binds a handler to an HTTP method and path.
  *
- * @param method of HTTP
- * @param workload selects the threads that run the page
- * @param parameters all that a route accepts unless its method is GET, which ignores unknown ones
+ * @param method the HTTP method
+ * @param workload selects the thread pool that runs the handler
+ * @param parameters the accepted query parameters; not used for GET, which ignores unknown ones
  */
 public record Route(String method, String path, Page page, Workload workload, List<String> parameters) {
     public Route(String method, String path, Page page) {
@@ -18,12 +18,12 @@ public record Route(String method, String path, Page page, Workload workload, Li
         this(method, path, page, workload, List.of());
     }
 
-    /** A route that changes something. Its page runs only if the request has no parameters but these. */
+    /** A route that changes something. Its handler runs only if the request has no other parameters than these. */
     public static Route post(String path, Page page, String... parameters) {
         return new Route("POST", path, page, Workload.GENERAL, List.of(parameters));
     }
 
-    /** This route on other threads. */
+    /** Returns this route with a different thread pool. */
     public Route on(Workload other) {
         return new Route(method, path, page, other, parameters);
     }

@@ -1,5 +1,5 @@
 /**
- * The broker's HTTP port: who may ask, what is answered, and what goes wrong. Begin with {@link io.epona.server.http.HttpPort}.
- * Its threads ask the broker as clients within the process do, so nothing here is known to the event loop.
+ * The HTTP server: authentication, routing and error responses. Entry type: {@link io.epona.server.http.HttpPort}.
+ * Handlers use the broker as in-VM clients, so the broker's event loop does not depend on this package.
  */
 package io.epona.server.http;

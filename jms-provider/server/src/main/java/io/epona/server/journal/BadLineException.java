@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-/** A line of an import is not what it should be; the message says why. */
+/** Thrown for a malformed line of an import file. */
 final class BadLineException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.time.InstantSource;
 
-/** A broker that runs, to which messages are sent in transactions as an application would. */
+/** Imports messages into a running broker by sending them in JMS transactions. */
 final class BrokerTarget implements ImportTarget {
     private static final int BATCH_COUNT = 256;
     private static final long BATCH_LENGTH = 4L * 1024 * 1024;
@@ -55,7 +55,7 @@ final class BrokerTarget implements ImportTarget {
             leftOutCount++;
             return;
         }
-        // As if it had been received: what no header of a new message overrides is passed on as it is.
+        // Decode it like a received message, so that everything is forwarded that a send does not overwrite.
         Message received = decoder.decode(message.encoded(), 0, message.encoded().length, 0);
         Destination destination = destination(message, received);
         int mode = options.isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
@@ -71,7 +71,7 @@ final class BrokerTarget implements ImportTarget {
         if (message.isQueue()) {
             return session.createQueue(message.destination());
         }
-        // Nobody can send to a pattern; the message that its subscription had was sent to a topic.
+        // A wildcard pattern is not a valid send target, so use the topic that the message was originally sent to.
         return NamePattern.isPattern(message.destination())
                 ? received.getJMSDestination()
                 : session.createTopic(message.destination());

@@ -14,7 +14,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Learns what is live in a journal and where, and what stands against believing it. */
+/** The first pass of an export: locates the live messages in a journal, and collects any damage. */
 final class ExportScan implements JournalVisitor {
     private static final int SHOWN_LIMIT = 20;
 
@@ -40,7 +40,7 @@ final class ExportScan implements JournalVisitor {
 
     @Override
     public void onBatch(RecordView view, long syncedPosition) {
-        // It says nothing about messages.
+        // Batch records contain no messages.
     }
 
     @Override
@@ -50,10 +50,14 @@ final class ExportScan implements JournalVisitor {
 
     @Override
     public void onLost(RecordView view, boolean isIntact) {
-        // What verify tells in detail.
+        // Only epona journal verify reports individual lost records.
     }
 
-    /** Says what is wrong. @return whether nothing is */
+    /**
+     * Prints the problems found.
+     *
+     * @return true if there is no damage and no unknown record
+     */
     boolean report(ReadableJournal journal, JournalEnd end, PrintWriter err) {
         List<JournalDamage> all = new ArrayList<>(journal.damages());
         all.addAll(damages);
@@ -63,16 +67,16 @@ final class ExportScan implements JournalVisitor {
                         "damaged: " + FieldText.of(JournalText.of(JournalText.named(damage, journal.missing())))));
         if (!all.isEmpty()) {
             err.println("damaged: places=" + all.size()
-                    + "; messages may be missing, and messages that were removed may be among those exported;"
+                    + "; the export may lack messages, or include removed ones;"
                     + " see epona journal verify");
         }
         if (content.unknownCount() > 0) {
-            err.println("journal was written by a newer version, and some of what it says is not understood: records="
+            err.println("journal was written by a newer version and contains unknown records: records="
                     + content.unknownCount());
         }
         for (QueueTally queue : content.queues()) {
             if (!queue.isNamed() && queue.liveCount() > 0) {
-                err.println("the journal does not say what this is, its messages are exported as sent: index="
+                err.println("queue or subscription has no name in the journal; its messages are exported as sent: index="
                         + content.nameOf(queue.queue()) + " messages=" + queue.liveCount());
             }
         }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Which messages are exported: all, unless queues or topics are named. */
+/** The options that restrict an export to certain queues or topics. By default, everything is exported. */
 final class ExportSelection {
-    @Option(names = "--queue", paramLabel = "NAME", description = "Exports this queue; more than once for several.")
+    @Option(names = "--queue", paramLabel = "NAME", description = "Export this queue; may be repeated.")
     private List<String> queues = List.of();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "Exports the durable subscriptions of this topic; more than once for several.")
+            description = "Export the durable subscriptions of this topic; may be repeated.")
     private List<String> topics = List.of();
 
     boolean includes(String destination) {
@@ -28,7 +28,7 @@ final class ExportSelection {
                 queues.stream().map(name -> "queue://" + name), topics.stream().map(name -> "topic://" + name));
     }
 
-    /** @throws CommandException if a destination is not there */
+    /** @throws CommandException if a selected destination is not in the journal */
     void check(Collection<String> known) throws CommandException {
         for (String destination : named().toList()) {
             if (!known.contains(destination)) {

@@ -15,9 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The lines of an export, as values. Confined to one thread. */
+/** Parses the JSON lines of an export file. Confined to one thread. */
 final class ImportSource implements Closeable {
-    /** A message of 16 MiB has no more characters than this, whatever has to be escaped in it. */
+    /** Large enough for a 16 MiB message in which every character is escaped. */
     private static final int MAX_TEXT_LENGTH = 128 * 1024 * 1024;
 
     private static final int MAX_DEPTH = 16;
@@ -36,7 +36,7 @@ final class ImportSource implements Closeable {
         this.lines = lines;
     }
 
-    /** The number of the line that was read last, from 1 on. */
+    /** Returns the number of the last line read, starting at 1. */
     long lineNumber() {
         return lineNumber;
     }
@@ -44,25 +44,26 @@ final class ImportSource implements Closeable {
     /**
      * Reads the header.
      *
-     * @throws BadLineException if the first line is not that of an export in a version that is known
+     * @throws BadLineException if the first line is not the header of a supported export version
      */
     void readHeader() throws IOException, BadLineException {
         Map<String, Object> header = next();
         if (header == null || !"messages".equals(header.get("epona")) || !(header.get("version") instanceof Long)) {
-            throw new BadLineException("this is no export, which begins with " + Json.of(JournalExport.HEADER));
+            throw new BadLineException("input is not an export, expected the header " + Json.of(JournalExport.HEADER));
         }
         long version = (Long) header.get("version");
         if (version != JournalExport.VERSION) {
             throw new BadLineException(
-                    "version of the export is not known: version=" + version + " known=" + JournalExport.VERSION);
+                    "unsupported export version: version=" + version + " known=" + JournalExport.VERSION);
         }
     }
 
     /**
-     * Reads the next line; empty ones are passed over.
+     * Reads the next non-blank line.
      *
-     * @return an object of texts, longs, truth values, lists and objects; a number with a fraction is text; null at the end
-     * @throws BadLineException if the line is no JSON object
+     * @return a map of strings, longs, booleans, lists and maps, with decimal numbers as strings; null at the end of
+     *     the input
+     * @throws BadLineException if the line is not a JSON object
      */
     Map<String, Object> next() throws IOException, BadLineException {
         String line = nextLine();
@@ -72,7 +73,7 @@ final class ImportSource implements Closeable {
         return line == null ? null : parse(line);
     }
 
-    /** Reads a line without looking at it; whether there was one. */
+    /** Skips a line without parsing it, and returns false at the end of the input. */
     boolean skip() throws IOException {
         return nextLine() != null;
     }
@@ -85,11 +86,11 @@ final class ImportSource implements Closeable {
     private Map<String, Object> parse(String line) throws IOException, BadLineException {
         try (JsonParser parser = json.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new BadLineException("line is no JSON object");
+                throw new BadLineException("line is not a JSON object");
             }
             Map<String, Object> object = object(parser);
             if (parser.nextToken() != null) {
-                throw new BadLineException("something follows the JSON object: column="
+                throw new BadLineException("unexpected text after the JSON object: column="
                         + parser.currentTokenLocation().getColumnNr());
             }
             return object;
@@ -125,7 +126,7 @@ final class ImportSource implements Closeable {
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> null;
-            // So that no digit of a fraction is lost, and nor is the sign of a zero.
+            // Keep decimals as text, to preserve every digit and the sign of zero.
             default -> parser.getText();
         };
     }

@@ -5,18 +5,20 @@ import io.epona.broker.offline.PortableMessage;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 
-/** Where imported messages go. Confined to one thread. */
+/** The destination of an import: a running broker or a journal. Confined to one thread. */
 interface ImportTarget extends AutoCloseable {
-    /** Takes a message; what became of it is known after {@link #confirm}, or when the target confirms by itself. */
+    /**
+     * Adds a message. It is durable only after {@link #confirm}, or after the target has confirmed a batch on its own.
+     */
     void add(PortableMessage message) throws BadMessageException, IOException, JMSException;
 
     /** Waits until all messages are confirmed. */
     void confirm() throws IOException, JMSException;
 
-    /** Messages that are safe where they were to go. */
+    /** Returns the number of messages that the target has confirmed. */
     long confirmedCount();
 
-    /** Messages that were passed over, of those that were added, because nobody is to have them. */
+    /** Returns the number of added messages that were skipped, because they had expired or had no subscription. */
     long leftOutCount();
 
     @Override

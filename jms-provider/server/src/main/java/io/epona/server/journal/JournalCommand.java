@@ -6,13 +6,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The tools for journals. */
+/** {@code epona journal}: the journal tools. */
 @Command(
         name = "journal",
         sortOptions = false,
         description = {
-            "Works on the journal of a broker, or on a copy of it.",
-            "All but import take no lock and write nothing into the directory, so that the broker may run."
+            "Inspect, repair, export or import a broker's journal, or a copy of it.",
+            "Except for import, these commands neither lock nor modify the directory, so the broker may be running."
         },
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
@@ -31,6 +31,6 @@ public final class JournalCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "which command? one of stats, verify, dump, repair, export, import");
+                spec.commandLine(), "missing command, expected one of: stats, verify, dump, repair, export, import");
     }
 }

@@ -6,16 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
 
-/** Which journal a tool reads. */
+/** The parameter that selects the journal to read. */
 final class JournalDirectory {
-    @Parameters(paramLabel = "DIR", description = "The data directory of a broker, or the directory journal in it.")
+    @Parameters(paramLabel = "DIR", description = "Data directory of a broker, or its journal subdirectory.")
     private Path directory;
 
     Path given() {
         return directory;
     }
 
-    /** The directory that holds the segments, if there are any. */
+    /** Returns the directory that contains the segment files. */
     Path path() throws CommandException {
         if (!Files.isDirectory(directory)) {
             throw new CommandException(ExitCode.FAILED, "not a directory: directory=" + directory, null);

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Prints records as they are read, one a line. */
+/** Prints one line per journal record. */
 final class JournalDump implements JournalVisitor {
     static final String BATCH = "Batch";
 
@@ -37,7 +37,9 @@ final class JournalDump implements JournalVisitor {
         this.reader = reader;
     }
 
-    /** Prints only records from one position to before another, of the types given or, if there are none, of all. */
+    /**
+     * Restricts the output to a position range (end exclusive) and to the given types. An empty set selects all types.
+     */
     void select(long newFrom, long newTo, Set<String> newTypes) {
         from = newFrom;
         to = newTo;
@@ -102,7 +104,7 @@ final class JournalDump implements JournalVisitor {
     @Override
     public void onLost(RecordView view, boolean isIntact) {
         if (isSelected(view, EffectReader.typeName(view))) {
-            err.println("lost with it: position=" + view.position() + " type=" + EffectReader.typeName(view)
+            err.println("lost record: position=" + view.position() + " type=" + EffectReader.typeName(view)
                     + " intact=" + isIntact);
         }
     }

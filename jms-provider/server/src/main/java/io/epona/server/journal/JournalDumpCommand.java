@@ -29,13 +29,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dump",
         sortOptions = false,
-        description = "Prints a line for each record: position, time, type, and what it says.",
+        description = "Print one line per record, with its position, timestamp, type and fields.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:all records were printed, a torn tail apart",
-            "1:failed, or something is damaged; the other records were printed",
-            "2:command line not understood"
+            "0:all records printed (a torn tail is not an error)",
+            "1:failed, or the journal is damaged and only the intact records were printed",
+            "2:usage error"
         })
 final class JournalDumpCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -48,20 +48,20 @@ final class JournalDumpCommand implements Callable<Integer>, Verbose {
             names = "--from",
             paramLabel = "POSITION",
             defaultValue = "0",
-            description = "Prints records at this position and behind it.")
+            description = "Start position, inclusive.")
     private long from;
 
-    @Option(names = "--to", paramLabel = "POSITION", description = "Prints records before this position only.")
+    @Option(names = "--to", paramLabel = "POSITION", description = "End position, exclusive.")
     private Long to;
 
     @Option(
             names = "--type",
             paramLabel = "TYPE",
             split = ",",
-            description = "Prints records of these types only, such as MessageAdded.")
+            description = "Print only these record types, such as MessageAdded.")
     private Set<String> types = Set.of();
 
-    @Option(names = "--bodies", description = "Prints bodies, too: text as it is, others in Base64.")
+    @Option(names = "--bodies", description = "Include message bodies: text unchanged, other types in Base64.")
     private boolean withBodies;
 
     @Mixin

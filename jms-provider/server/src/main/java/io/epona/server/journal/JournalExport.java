@@ -24,11 +24,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Prints the live messages of a journal, destination by destination. Reads it once to learn where they are, and then each
- * message where it is; if a broker has moved it meanwhile, all over again from there.
+ * Prints the live messages of a journal, one destination at a time. It scans the journal to locate the messages, and
+ * then reads each at its position. If a running broker has relocated one in the meantime, it scans again and resumes
+ * with that message.
  */
 final class JournalExport {
-    /** The first line of what is exported. */
+    /** The first line of an export. */
     static final Map<String, Object> HEADER = header();
 
     static final int VERSION = 1;
@@ -59,7 +60,7 @@ final class JournalExport {
         return header;
     }
 
-    /** @return whether nothing was damaged or of an unknown kind */
+    /** @return true if no record was damaged or of an unknown type */
     boolean run() throws CommandException, IOException, JournalOpenException {
         printLine(HEADER);
         long before = -1;
@@ -70,7 +71,7 @@ final class JournalExport {
             if (scans > MAX_SCANS_WITHOUT_PROGRESS) {
                 throw new CommandException(
                         ExitCode.FAILED,
-                        "messages vanish faster than they can be read: directory=" + directory + " exported="
+                        "messages are removed faster than they can be exported: directory=" + directory + " exported="
                                 + progress.count() + " scans=" + scans,
                         null);
             }
@@ -98,7 +99,7 @@ final class JournalExport {
         }
     }
 
-    /** The indexes of each destination, in the order of names: numbers would be others after an import. */
+    /** Groups queues and subscriptions by destination. Sorted by name, because an import assigns new numbers. */
     private static Map<String, List<QueueTally>> destinations(ContentTally content) {
         Map<String, List<QueueTally>> destinations = new TreeMap<>();
         for (QueueTally queue : content.queues()) {
@@ -113,7 +114,7 @@ final class JournalExport {
         return destinations;
     }
 
-    /** @return false if a message is where it was no longer */
+    /** @return false if a message is no longer at its scanned position */
     private boolean print(ContentTally content, MessageFetch fetch) throws IOException {
         for (Map.Entry<String, List<QueueTally>> destination :
                 destinations(content).entrySet()) {
@@ -138,7 +139,7 @@ final class JournalExport {
                 }
                 if (message.isEmpty()) {
                     // An import would give it a new checksum, and so hide the damage.
-                    err.println("message fails its checksum and is left out: destination=" + destination + " number="
+                    err.println("message skipped, checksum mismatch: destination=" + destination + " number="
                             + number);
                     isComplete = false;
                 } else {

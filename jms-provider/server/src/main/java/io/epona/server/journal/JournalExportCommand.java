@@ -16,20 +16,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Prints the messages that are in queues and durable subscriptions. */
+/** Exports the messages of queues and durable subscriptions. */
 @Command(
         name = "export",
         sortOptions = false,
         description = {
-            "Prints the persistent messages that are in queues and durable subscriptions, as JSON, one a line.",
-            "epona journal import reads them again."
+            "Export the persistent messages of queues and durable subscriptions, one JSON object per line.",
+            "Use epona journal import to load the output."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:all messages were printed",
-            "1:failed, or something is damaged or not understood; what could be read was printed",
-            "2:command line not understood"
+            "0:all messages exported",
+            "1:failed, or records are damaged or unknown and only the readable messages were exported",
+            "2:usage error"
         })
 final class JournalExportCommand implements Callable<Integer>, Verbose {
     @Spec

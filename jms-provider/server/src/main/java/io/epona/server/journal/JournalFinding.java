@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A damaged place, and which messages and queues it touches as far as that can be known. */
+/** A damaged region of the journal, with the messages and queues that it is known to affect. */
 final class JournalFinding {
     private static final int SHOWN_LIMIT = 100;
 
@@ -25,9 +25,9 @@ final class JournalFinding {
     }
 
     /**
-     * A record that is lost with the place; of very many only the first are kept.
+     * Counts a record that is lost with this region. Only the first {@link #SHOWN_LIMIT} are retained.
      *
-     * @return whether it is kept
+     * @return whether the record is retained
      */
     boolean addLost(LostRecord record) {
         lostCount++;
@@ -43,7 +43,7 @@ final class JournalFinding {
         return lost;
     }
 
-    /** Whether nothing tells what was in the damaged place. */
+    /** Whether the content of the damaged region is unknown. */
     boolean isUnknown() {
         return isUnknown;
     }
@@ -57,10 +57,10 @@ final class JournalFinding {
     }
 
     /**
-     * What is known of it.
+     * Returns the fields for JSON output.
      *
-     * @param content of the whole log
-     * @param missing files of segments that are missing
+     * @param content the tally of the whole journal
+     * @param missing the file names of missing segments
      */
     Map<String, Object> fields(ContentTally content, Set<String> missing) {
         Map<String, Object> fields = JournalText.of(JournalText.named(damage, missing));
@@ -72,22 +72,22 @@ final class JournalFinding {
         return fields;
     }
 
-    /** The same for people. */
+    /** Returns the same information as human-readable lines. */
     List<String> lines(ContentTally content, Set<String> missing) {
         List<String> lines = new ArrayList<>();
         lines.add("damaged: " + FieldText.of(JournalText.of(JournalText.named(damage, missing))));
-        lines.add("  messages added near it: lastBefore=" + lastNumberBefore + " firstBehind="
+        lines.add("  neighbouring messages: lastBefore=" + lastNumberBefore + " firstBehind="
                 + (firstNumberBehind == 0 ? "none" : firstNumberBehind));
         for (LostRecord record : lost) {
-            lines.add((record.isIntact() ? "  lost with it, as of its group: " : "  what it says, damaged as it is: ")
+            lines.add((record.isIntact() ? "  intact, but lost with its group: " : "  damaged record, apparent content: ")
                     + FieldText.of(record.fields(content)));
         }
         if (lostCount > lost.size()) {
-            lines.add("  and " + (lostCount - lost.size()) + " records more");
+            lines.add("  and " + (lostCount - lost.size()) + " more records");
         }
         if (isUnknown) {
             lines.add(
-                    "  what was there is not known: messages may be lost, and messages that were removed may come back");
+                    "  content is unknown: messages may be lost, and removed messages may reappear");
         }
         return lines;
     }

@@ -12,19 +12,19 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * How a journal is, in short.
+ * A summary of a journal's state.
  *
- * @param length of its files
- * @param neededLength what live messages take of that
- * @param messages that are live
- * @param damagedPlaces a damaged checkpoint included
- * @param lastWritten the time of the last record, the epoch if there is none
+ * @param length the total size of its segments
+ * @param neededLength the bytes that live messages occupy
+ * @param messages the number of live messages
+ * @param damagedPlaces the number of damaged regions, including a damaged checkpoint
+ * @param lastWritten the timestamp of the last record, or the epoch if there is none
  */
 public record JournalHealth(long length, long neededLength, long messages, int damagedPlaces, Instant lastWritten) {
     /**
-     * Reads all of it; it may be in use.
+     * Reads the whole journal, which may be in use.
      *
-     * @param err is told each second how far this has come
+     * @param err receives a progress line every second
      */
     public static JournalHealth of(Path directory, PrintWriter err) throws IOException, JournalOpenException {
         JournalInspection inspection = JournalInspection.open(directory);

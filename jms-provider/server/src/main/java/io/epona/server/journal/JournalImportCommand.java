@@ -27,21 +27,21 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Reads messages that were exported. */
+/** Imports exported messages. */
 @Command(
         name = "import",
         sortOptions = false,
         description = {
-            "Reads messages that epona journal export has printed from standard input.",
-            "Into a directory, which no broker may be using, it writes them as they were, with new numbers.",
-            "To a broker, it sends them: they get new ids and timestamps, and those of topics go to all who subscribe then."
+            "Import the output of epona journal export from standard input.",
+            "With DIR, writes the messages unchanged, apart from their numbers, to the journal of a stopped broker.",
+            "With --url, sends them: they get new IDs and timestamps, and topic messages go to all current subscribers."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:all messages are durable",
-            "1:some are not; standard error says up to which line",
-            "2:command line not understood"
+            "0:all messages imported and durable",
+            "1:import incomplete; standard error gives the line",
+            "2:usage error"
         })
 final class JournalImportCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -50,17 +50,17 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
     @ArgGroup(multiplicity = "1")
     private Where where;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Reads from a file instead.")
+    @Option(names = "--file", paramLabel = "FILE", description = "Read from this file instead of standard input.")
     private Path file;
 
     @Option(
             names = "--from-line",
             paramLabel = "N",
             defaultValue = "2",
-            description = "Begins at this line, the header being line 1 (default: ${DEFAULT-VALUE}).")
+            description = "First line to import; the header is line 1 (default: ${DEFAULT-VALUE}).")
     private long fromLine;
 
-    @Option(names = "--json", description = "Prints the summary as JSON.")
+    @Option(names = "--json", description = "Print the summary as JSON.")
     private boolean isJson;
 
     @Mixin
@@ -69,10 +69,10 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
     private static final class Where {
         @Parameters(
                 paramLabel = "DIR",
-                description = "The data directory of a broker that does not run; created if it is missing.")
+                description = "Data directory of a stopped broker; created if missing.")
         private Path directory;
 
-        @Option(names = "--url", paramLabel = "URL", description = "The broker that is to be sent to instead.")
+        @Option(names = "--url", paramLabel = "URL", description = "Send the messages to this running broker instead.")
         private String url;
     }
 
@@ -88,7 +88,7 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
             throw new ParameterException(spec.commandLine(), "--from-line must be at least 2: value=" + fromLine);
         }
         PrintWriter err = spec.commandLine().getErr();
-        // The source first, so that a file that is not there is no reason to start a journal.
+        // Open the source first, so that a missing file does not leave a new journal behind.
         try (ImportSource source = source()) {
             MessagesImport messages = new MessagesImport(source, fromLine, new Progress(err, "imported"));
             messages.readHeader();

@@ -23,9 +23,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/** Reads a journal twice: once to learn what is wrong with it, and once to copy the rest. Used once. */
+/**
+ * Repairs a journal in two passes: the first finds the damage, and the second copies the intact records. Single use.
+ */
 final class JournalRepair {
-    /** The segment that is being written and the one that is prepared behind it. */
+    /** Space for the active segment and the preallocated next one. */
     private static final long SPARE_LENGTH = 2L * 64 * 1024 * 1024;
 
     private static final String UNFINISHED = "journal.unfinished";
@@ -43,8 +45,8 @@ final class JournalRepair {
     private long copiedCount;
 
     /**
-     * @param source what the user calls the journal
-     * @param segments where its segments are
+     * @param source the directory as the user gave it
+     * @param segments the directory that contains the segment files
      */
     JournalRepair(Path source, Path segments, Path target, PrintWriter err) {
         this.source = source;
@@ -70,7 +72,7 @@ final class JournalRepair {
         }
     }
 
-    /** Half a copy would look like a whole one. */
+    /** A partial copy could be mistaken for a complete one. */
     private void deleteUnfinished() throws IOException {
         Path unfinished = target.resolve(UNFINISHED);
         if (Files.isDirectory(unfinished)) {
@@ -94,7 +96,7 @@ final class JournalRepair {
             noteTail(groups.end(), journal);
             noteShortFiles(journal);
             if (!isDamaged()) {
-                // Segments missing at either end leave no damaged place behind.
+                // Segments missing at either end leave no damaged region, so only the audit detects them.
                 OfflineAudit.of(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
             }
             copy(groups, new ReadProgress(err, inspection, "copied"));
@@ -111,11 +113,11 @@ final class JournalRepair {
         if (real.startsWith(source.toRealPath()) || real.startsWith(segments.toRealPath())) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "the copy must not be within the original: copy=" + target + " original=" + source,
+                    "target directory must not be inside the original: copy=" + target + " original=" + source,
                     null);
         }
         if (Files.exists(target) && !isEmpty(target)) {
-            throw new CommandException(ExitCode.FAILED, "the copy's directory is not empty: copy=" + target, null);
+            throw new CommandException(ExitCode.FAILED, "target directory is not empty: copy=" + target, null);
         }
     }
 
@@ -144,7 +146,7 @@ final class JournalRepair {
         if (usable < needed) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "too little space for the copy: copy=" + target + " neededBytes=" + needed + " usableBytes="
+                    "not enough disk space for the copy: copy=" + target + " neededBytes=" + needed + " usableBytes="
                             + usable,
                     null);
         }
@@ -156,12 +158,12 @@ final class JournalRepair {
         }
     }
 
-    /** The broker makes segments as long as they will ever be, so this was done by something else. */
+    /** The broker preallocates segments at full size, so something else has truncated a shorter file. */
     private void noteShortFiles(ReadableJournal journal) throws IOException {
         for (JournalSegment segment : journal.inspection().segments()) {
             long length = Files.size(journal.directory().resolve(segment.file()));
             if (length < segment.length() && !missing.contains(segment.file())) {
-                notes.add("file is shorter than its segment, what was at its end is lost: file=" + segment.file()
+                notes.add("segment file is truncated, and its last records are lost: file=" + segment.file()
                         + " length=" + length + " segmentLength=" + segment.length());
             }
         }
@@ -174,7 +176,7 @@ final class JournalRepair {
             groups.read(() -> {
                 if (isBegun.getAndSet(true)) {
                     throw new UncheckedIOException(
-                            "journal has changed while it was copied", new IOException("directory=" + source));
+                            "journal was modified during the copy", new IOException("directory=" + source));
                 }
                 return copy;
             });
@@ -183,7 +185,7 @@ final class JournalRepair {
         }
     }
 
-    /** Reads the copy once more: what it is for is that there is nothing wrong with it. */
+    /** Verifies the finished copy, which must be free of damage. */
     private void check() throws CommandException, IOException, JournalOpenException {
         JournalInspection inspection = JournalInspection.open(target.resolve(UNFINISHED));
         JournalVerification copied = new JournalVerification(new ReadProgress(err, inspection));
@@ -191,14 +193,14 @@ final class JournalRepair {
         if (!copied.findings().isEmpty() || copied.recordCount() != copiedCount || !end.isClosed()) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "the copy does not read as it was written: copy=" + target + " written=" + copiedCount + " read="
+                    "verification of the copy failed: copy=" + target + " written=" + copiedCount + " read="
                             + copied.recordCount() + " damagedPlaces="
                             + copied.findings().size(),
                     null);
         }
     }
 
-    /** Whether the copy may have less than the original had. */
+    /** Whether the copy may lack data that the original had. */
     boolean isDamaged() {
         return !segmentDamages.isEmpty() || !verification.findings().isEmpty() || !notes.isEmpty();
     }
@@ -219,7 +221,7 @@ final class JournalRepair {
         return notes;
     }
 
-    /** Null if there was none. */
+    /** Returns the description of the torn tail, or null if there was none. */
     String tornTail() {
         return tornTail;
     }

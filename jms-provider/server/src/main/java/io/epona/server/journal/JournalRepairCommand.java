@@ -19,21 +19,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Makes a journal that opens out of one that does not. */
+/** Writes a usable copy of a damaged journal. */
 @Command(
         name = "repair",
         sortOptions = false,
         description = {
-            "Copies what is sound in a damaged journal to a new one, and says what is left out.",
-            "The original is only read. The broker should not run meanwhile."
+            "Copy the intact records of a damaged journal to a new one, and report what was lost.",
+            "The original is not modified. Stop the broker first."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:copied, and nothing was damaged, a torn tail apart",
-            "1:failed, there is no copy",
-            "2:command line not understood",
-            "4:copied, but something was left out"
+            "0:copied, no damage found (a torn tail is not damage)",
+            "1:failed, no copy created",
+            "2:usage error",
+            "4:copied, but damaged records were omitted"
         })
 final class JournalRepairCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -46,7 +46,7 @@ final class JournalRepairCommand implements Callable<Integer>, Verbose {
             names = "--to",
             paramLabel = "COPY",
             required = true,
-            description = "The data directory to make: missing or empty, and not within DIR.")
+            description = "New data directory; must be empty or missing, and outside DIR.")
     private Path target;
 
     @Mixin

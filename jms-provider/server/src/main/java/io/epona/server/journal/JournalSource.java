@@ -8,19 +8,19 @@ import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which journal a tool reads, and in which form it says what it found. */
+/** The options that select a journal and the output format. */
 final class JournalSource {
     @Mixin
     private JournalDirectory directory;
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     boolean isJson() {
         return isJson;
     }
 
-    /** The directory as it was given. */
+    /** Returns the directory as the user gave it. */
     Path directory() {
         return directory.given();
     }

@@ -26,7 +26,7 @@ final class JournalStatistics implements JournalVisitor {
         this.progress = progress;
     }
 
-    /** By type of record, in the order of names. */
+    /** Returns the totals per record type, sorted by type name. */
     Map<String, Share> shares() {
         return shares;
     }
@@ -83,10 +83,10 @@ final class JournalStatistics implements JournalVisitor {
 
     @Override
     public void onLost(RecordView view, boolean isIntact) {
-        // It is lost, so it does not count; the damage does.
+        // A lost record is not counted; its damaged region is.
     }
 
-    /** How many records, and what they take of the log. */
+    /** The number and total size of a set of records. */
     static final class Share {
         private long count;
         private long length;

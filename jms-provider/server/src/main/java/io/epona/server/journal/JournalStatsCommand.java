@@ -20,17 +20,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Says what a journal is made of. */
+/** Prints journal statistics. */
 @Command(
         name = "stats",
         sortOptions = false,
-        description = "Counts segments, records by type, messages by queue, and how much of the log is still needed.",
+        description = "Show segment counts, records per type, messages per queue, and the live share of the journal.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:all was counted, a torn tail apart",
-            "1:failed, or something is damaged; the rest was counted",
-            "2:command line not understood"
+            "0:all records counted (a torn tail is not an error)",
+            "1:failed, or the journal is damaged and only the intact records were counted",
+            "2:usage error"
         })
 final class JournalStatsCommand implements Callable<Integer>, Verbose {
     @Spec

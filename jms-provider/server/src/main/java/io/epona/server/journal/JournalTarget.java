@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The journal of a broker that does not run. */
+/** Imports messages directly into the journal of a stopped broker. */
 final class JournalTarget implements ImportTarget {
     private final MessageImport journal;
     private long leftOutCount;

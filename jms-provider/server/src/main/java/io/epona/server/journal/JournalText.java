@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** What the tools say alike of places in a journal. */
+/** Formats damage, log ends and checkpoints consistently for all journal tools. */
 final class JournalText {
     private JournalText() {}
 
@@ -36,7 +36,7 @@ final class JournalText {
         return fields;
     }
 
-    /** The same damage, called by its name if it is that a segment is missing. */
+    /** Returns the damage, with its reason replaced if its segment is missing. */
     static JournalDamage named(JournalDamage damage, Set<String> missing) {
         return missing.contains(damage.file())
                 ? new JournalDamage(
@@ -49,7 +49,7 @@ final class JournalText {
     }
 
     static String tornTail(JournalEnd end, JournalInspection inspection) {
-        return "torn tail, which is no damage (a crash left it, or the broker is writing it now): "
+        return "torn tail, not damage (left by a crash, or being written now): "
                 + FieldText.of(of(end, inspection));
     }
 
@@ -68,11 +68,11 @@ final class JournalText {
 
     static String line(JournalCheckpoint checkpoint) {
         if (checkpoint.isDamaged()) {
-            return "checkpoint is DAMAGED, so a start reads all of the log, and loses nothing: length="
+            return "checkpoint is DAMAGED; no data is lost, but recovery replays the whole log: length="
                     + checkpoint.length() + " reason=\"" + checkpoint.defect() + "\"";
         }
-        String use = checkpoint.isOutdated() ? "outdated" : "a start reads the log from there on";
-        return "checkpoint %,d bytes, begun at position %d: %s"
+        String use = checkpoint.isOutdated() ? "outdated" : "recovery starts there";
+        return "checkpoint %,d bytes, started at position %d: %s"
                 .formatted(checkpoint.length(), checkpoint.startPosition(), use);
     }
 }

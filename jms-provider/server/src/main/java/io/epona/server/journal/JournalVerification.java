@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts what is whole and collects what is not. */
+/** Counts the intact records of a journal, and collects its damaged regions. */
 final class JournalVerification implements JournalVisitor {
     private final ReadProgress progress;
     private final EffectReader reader = new EffectReader(false);
@@ -39,7 +39,7 @@ final class JournalVerification implements JournalVisitor {
         return batchCount;
     }
 
-    /** In the order of the log. */
+    /** Returns the damaged regions in log order. */
     List<JournalFinding> findings() {
         return findings;
     }
@@ -49,7 +49,7 @@ final class JournalVerification implements JournalVisitor {
         return damagedMessages;
     }
 
-    /** What the records say that are whole. */
+    /** Returns the tally of the intact records. */
     ContentTally content() {
         return content;
     }
@@ -105,12 +105,12 @@ final class JournalVerification implements JournalVisitor {
         }
     }
 
-    /** What a damaged record seems to say. */
+    /** Decodes a damaged record on a best-effort basis. */
     private EffectDescription suspicion(RecordView view) {
         try {
             return reader.describe(view);
         } catch (RuntimeException e) {
-            // Where the damage is in a length or an enum, a decoder fails in one way or another; the type may be right.
+            // A damaged length or enum can make a decoder throw anything. The type may still be correct.
             return new EffectDescription(EffectReader.typeName(view), Map.of());
         }
     }

@@ -30,21 +30,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Checks a journal. */
+/** Verifies a journal. */
 @Command(
         name = "verify",
         sortOptions = false,
         description = {
-            "Reads all of a journal and checks every checksum. Names each damaged place and what it takes with it.",
-            "Then recovers it as a broker would, without changing it, and audits the result.",
-            "A tail that was being written is no damage."
+            "Verify every checksum in a journal, and report each damaged region with the data that it affects.",
+            "Then runs recovery in read-only mode and audits the result.",
+            "A torn tail (an incomplete last write) does not count as damage."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:nothing that was durable is damaged",
-            "1:something is damaged or missing, or the journal could not be read",
-            "2:command line not understood"
+            "0:no durable data is damaged",
+            "1:data is damaged or missing, or the journal could not be read",
+            "2:usage error"
         })
 final class JournalVerifyCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -82,7 +82,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         JournalVerification verification = groups.read(() -> new JournalVerification(progress));
         JournalEnd end = groups.end();
         Optional<JournalCheckpoint> checkpoint = inspection.checkpoint();
-        // The findings say more about a damaged record than recovery would.
+        // Skip the audit if there is damage: the findings are more detailed than a recovery error.
         OfflineAudit audit =
                 verification.findings().isEmpty() ? OfflineAudit.of(source.path()) : new OfflineAudit(false, List.of());
         boolean isOk = verification.findings().isEmpty()
@@ -103,7 +103,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         return isOk ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** Without its header a segment cannot be read, and what the others say cannot be put in order. */
+    /** A segment with a damaged header cannot be read, and the other segments cannot be ordered without it. */
     private void printUnreadable(JournalCorruptException e, PrintWriter out) {
         if (source.isJson()) {
             JournalDamage damage =
@@ -116,7 +116,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         } else {
             out.println(ErrorLine.cause(e));
             out.println(
-                    "DAMAGED: no record was read, because the segments do not make one log; see epona journal repair");
+                    "DAMAGED: no record was read, because the segments do not form a contiguous log; see epona journal repair");
         }
     }
 

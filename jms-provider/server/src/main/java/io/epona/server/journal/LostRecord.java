@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A record that damage takes with it, and what follows from that, which the records behind it decide. */
+/** A record that is lost to damage. Later records determine the consequences of the loss. */
 final class LostRecord {
     private final long position;
     private final boolean isIntact;
     private final EffectDescription effect;
     private final Set<Long> queues;
 
-    /** @param isIntact whether what the effect says can be believed */
+    /** @param isIntact whether the decoded effect is reliable */
     LostRecord(long position, boolean isIntact, EffectDescription effect) {
         this.position = position;
         this.isIntact = isIntact;
@@ -28,24 +28,24 @@ final class LostRecord {
         return isIntact;
     }
 
-    /** The message that it holds; empty if it holds none. */
+    /** Returns the number of the message that the record contains, or an empty list. */
     List<Long> heldMessage() {
         return effect.holdsMessage() ? effect.messageNumbers() : List.of();
     }
 
-    /** The message was removed from a queue further on. */
+    /** Notes that a later record removed the message from a queue. */
     void onRemoved(long queue) {
         queues.remove(queue);
     }
 
-    /** Whether a message is not to be had any more that should be. */
+    /** Whether the record held the only copy of a live message. */
     boolean losesMessage(ContentTally content) {
         return effect.holdsMessage()
                 && !queues.isEmpty()
                 && content.positionOf(effect.messageNumbers().get(0)) == ContentTally.NOWHERE;
     }
 
-    /** The messages that were removed, and now seem not to have been. */
+    /** Returns the removed messages that reappear because this record is lost. */
     List<Long> returning(ContentTally content) {
         if (!"MessagesRemoved".equals(effect.type()) || effect.queueNumbers().isEmpty()) {
             return List.of();

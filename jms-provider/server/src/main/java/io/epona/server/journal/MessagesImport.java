@@ -15,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Takes messages from a source to a target until the source ends or something is wrong. Used once, by one thread. */
+/**
+ * Copies messages from an export file to an import target, until the input ends or an error occurs. Single use;
+ * confined to one thread.
+ */
 final class MessagesImport {
     private static final int CONFIRM_INTERVAL = 1024;
 
@@ -34,7 +37,7 @@ final class MessagesImport {
         this.progress = progress;
     }
 
-    /** @throws CommandException if what is to be imported is no export */
+    /** @throws CommandException if the input is not an export */
     void readHeader() throws CommandException, IOException {
         try {
             source.readHeader();
@@ -43,7 +46,7 @@ final class MessagesImport {
         }
     }
 
-    /** @return false if not all was imported; the target is closed in either case */
+    /** @return false if the import is incomplete; the target is closed in either case */
     boolean run(ImportTarget newTarget) {
         target = newTarget;
         Interruption interruption = Interruption.arm(progress::finish);
@@ -70,7 +73,7 @@ final class MessagesImport {
             try {
                 target.add(writer.write(line));
             } catch (BadMessageException e) {
-                // What came before a bad line is good.
+                // The lines before the invalid one are still imported.
                 target.confirm();
                 throw e;
             }
@@ -96,27 +99,27 @@ final class MessagesImport {
         shownCount = target.confirmedCount();
     }
 
-    /** What ended it before its time, null if nothing did. */
+    /** Returns the failure that aborted the import, or null. */
     Exception failure() {
         return failure;
     }
 
-    /** The same in one line. */
+    /** Describes the failure in one line. */
     String problem() {
         boolean isBadLine = failure instanceof BadLineException || failure instanceof BadMessageException;
-        return (isBadLine ? "line is wrong, nothing from it on was imported: line=" : "not all was imported: nearLine=")
+        return (isBadLine ? "import stopped at an invalid line: line=" : "import is incomplete: nearLine=")
                 + source.lineNumber() + " imported=" + target.confirmedCount() + " cause=" + ErrorLine.cause(failure);
     }
 
-    /** What is worth knowing of an import nevertheless. */
+    /** Returns warnings about ignored fields and skipped messages. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (!writer.unknownFields().isEmpty()) {
-            warnings.add("fields are not known and were ignored: fields=" + String.join(",", writer.unknownFields()));
+            warnings.add("unknown fields were ignored: fields=" + String.join(",", writer.unknownFields()));
         }
         if (target.leftOutCount() > 0) {
             warnings.add(
-                    "messages were left out, of topics without a subscription that is to have them or expired: count="
+                    "messages were skipped, because they had expired or their topic has no matching subscription: count="
                             + target.leftOutCount());
         }
         return warnings;

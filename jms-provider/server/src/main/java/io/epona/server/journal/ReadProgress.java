@@ -6,7 +6,9 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Says each second on standard error how much of a journal has been read; nothing if that takes less than a second. */
+/**
+ * Reports the progress of a journal scan on standard error every second. A scan of less than a second prints nothing.
+ */
 final class ReadProgress {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MIB = 1 << 20;
@@ -21,7 +23,7 @@ final class ReadProgress {
         this(err, inspection, "read");
     }
 
-    /** @param verb what is done to the journal: {@code read} */
+    /** @param verb the first word of each line, such as {@code read} */
     ReadProgress(PrintWriter err, JournalInspection inspection, String verb) {
         this.err = err;
         this.verb = verb;

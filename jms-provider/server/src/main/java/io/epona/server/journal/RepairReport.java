@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a repair copied and what it left out, in its two forms. */
+/** Formats the result of a journal repair as text or JSON. */
 final class RepairReport {
     private final JournalRepair repair;
     private final Path target;
@@ -83,8 +83,8 @@ final class RepairReport {
         lines.add((repair.isDamaged() ? "REPAIRED: " : "COPIED: ") + FieldText.of(counts()) + " copy=" + target);
         if (isSomethingUnknown()) {
             lines.add(
-                    "more may be lost, and messages that were removed may have come back, because what was in a damaged"
-                            + " place is not known");
+                    "more messages may be lost, and removed messages may have reappeared, because the content of a"
+                            + " damaged region is unknown");
         }
         return lines;
     }

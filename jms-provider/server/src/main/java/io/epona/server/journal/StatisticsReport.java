@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Statistics of a journal in their two forms. */
+/** Formats journal statistics as text or JSON. */
 final class StatisticsReport {
     private final JournalInspection inspection;
     private final JournalStatistics statistics;
@@ -83,10 +83,10 @@ final class StatisticsReport {
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        add(lines, "segments   %,d of %,d bytes in all", inspection.segments().size(), segmentsLength());
+        add(lines, "segments   %,d totalling %,d bytes", inspection.segments().size(), segmentsLength());
         add(
                 lines,
-                "log        %,d records of %,d bytes, ends at position %d in %s",
+                "log        %,d records totalling %,d bytes, ends at position %d in %s",
                 statistics.total().count(),
                 statistics.total().length(),
                 end.position(),
@@ -96,19 +96,19 @@ final class StatisticsReport {
             Instant first = Instant.ofEpochMilli(statistics.firstMs());
             add(lines, "written    from %s to %s", first, Instant.ofEpochMilli(statistics.lastMs()));
         }
-        String live = "live       %,d messages whose records take %,d bytes, %.1f %% of the log";
+        String live = "live       %,d messages in %,d bytes, %.1f %% of the log";
         add(lines, live, content.liveCount(), content.liveLength(), 100 * liveShare());
-        add(lines, "producers  %,d whose last sequence is remembered", content.producerCount());
+        add(lines, "producers  %,d tracked for duplicate detection", content.producerCount());
         if (content.spilledCount() > 0) {
             add(lines, "spilled    %,d messages that a restart skips", content.spilledCount());
         }
         if (content.inDoubtCount() > 0) {
-            add(lines, "in doubt   %,d transactions that are prepared and not decided", content.inDoubtCount());
+            add(lines, "in doubt   %,d prepared transactions", content.inDoubtCount());
         }
         if (content.unknownCount() > 0) {
             add(
                     lines,
-                    "unknown    %,d records of a newer version, which are counted by type only",
+                    "unknown    %,d records from a newer version, counted by type only",
                     content.unknownCount());
         }
         if (JournalText.isTorn(end)) {

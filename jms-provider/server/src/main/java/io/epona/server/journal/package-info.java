@@ -1,4 +1,2 @@
-/**
- * The tools for journals: {@code epona journal} and a class for each of its commands, with what they do.
- */
+/** {@code epona journal}: commands that inspect, repair, export and import journals. */
 package io.epona.server.journal;

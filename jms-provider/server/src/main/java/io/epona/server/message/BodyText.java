@@ -25,7 +25,10 @@ public final class BodyText {
 
     private BodyText() {}
 
-    /** Text as it is, bytes in Base64, a map as a JSON object, a stream as a JSON array; nothing if there is no body. */
+    /**
+     * Returns text unchanged, bytes in Base64, a map as a JSON object, a stream as a JSON array, and an empty text if
+     * there is no body.
+     */
     public static StreamedText of(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
             return StreamedText.of(text.getText() == null ? "" : text.getText());
@@ -41,7 +44,7 @@ public final class BodyText {
         if (message instanceof StreamMessage stream) {
             return array(stream);
         }
-        // To show an object one would have to deserialise it, that is, to run what a stranger sent.
+        // An object is never deserialized, because that could run untrusted code.
         return StreamedText.of(message instanceof ObjectMessage ? "(object)" : "");
     }
 

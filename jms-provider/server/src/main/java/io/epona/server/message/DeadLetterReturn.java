@@ -12,8 +12,8 @@ import java.util.Enumeration;
 import java.util.List;
 
 /**
- * Sends dead letters back to the queues that gave them up, which are created if they are gone. Those that a subscription gave up
- * stay: what is sent to its topic would reach the other subscriptions again.
+ * Moves dead letters back to their original queues, which are recreated if necessary. Dead letters from subscriptions
+ * are not moved, because republishing them would also reach the topic's other subscriptions.
  */
 public final class DeadLetterReturn {
     private static final String ORIGIN = "JMS_Epona_OriginalDestination";
@@ -22,7 +22,7 @@ public final class DeadLetterReturn {
     private final EponaAdmin admin;
     private final Connection connection;
 
-    /** @param connection of somebody who may browse the queue of dead letters */
+    /** @param connection a connection with permission to browse the dead-letter queue */
     public DeadLetterReturn(EponaAdmin admin, Connection connection) {
         this.admin = admin;
         this.connection = connection;
@@ -49,7 +49,7 @@ public final class DeadLetterReturn {
         return new MessagesHandled(count, leftInFlight);
     }
 
-    /** Where the first message comes from that has not been dealt with; null if there is none. */
+    /** Returns the original queue of the first message whose origin is not in {@code done}, or null. */
     private String nextOrigin(String queue, String selector, List<String> done) throws JMSException {
         String others = done.isEmpty() ? "" : " AND " + ORIGIN + " NOT IN (" + String.join(", ", done) + ")";
         String wanted = and(selector, ORIGIN + " LIKE '" + QUEUE + "%'" + others);
@@ -64,7 +64,7 @@ public final class DeadLetterReturn {
         return selector.isEmpty() ? condition : "(" + selector + ") AND " + condition;
     }
 
-    /** Text as selectors have it. */
+    /** Quotes text as a selector string literal. */
     public static String quoted(String text) {
         return "'" + text.replace("'", "''") + "'";
     }

@@ -13,7 +13,7 @@ import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What is shown of a message. */
+/** Converts a message to the fields that commands and the console display. */
 public final class MessageFields {
     private MessageFields() {}
 
@@ -46,7 +46,7 @@ public final class MessageFields {
         return properties;
     }
 
-    /** Which kind of body it has, in a word. */
+    /** Returns the body type as one word. */
     public static String bodyKind(Message message) {
         if (message instanceof TextMessage) {
             return "text";

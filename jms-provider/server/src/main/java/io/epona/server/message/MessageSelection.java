@@ -5,16 +5,16 @@ import io.epona.server.shell.CommandException;
 import io.epona.server.shell.ExitCode;
 import picocli.CommandLine.Option;
 
-/** Which messages of a queue a command means. */
+/** The options that select messages of a queue. */
 final class MessageSelection {
     @Option(
             names = "--selector",
             paramLabel = "SELECTOR",
             defaultValue = "",
-            description = "Those that the message selector selects (default: all).")
+            description = "JMS message selector (default: all messages).")
     private String selector;
 
-    @Option(names = "--limit", paramLabel = "N", description = "N of them at most (default: all).")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages (default: no limit).")
     private Long limit;
 
     String selector() {

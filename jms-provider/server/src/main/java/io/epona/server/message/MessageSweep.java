@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import picocli.CommandLine;
 
-/** Does something to the messages of a queue, which may take a while: shows how far it is on standard error. */
+/** Runs a bulk operation on the messages of a queue, and shows its progress on standard error. */
 final class MessageSweep {
     private final CommandLine command;
     private final AdminOptions options;
     private final String verb;
 
-    /** @param verb what is done to messages: {@code moved} */
+    /** @param verb names the operation in the output, such as {@code moved} */
     MessageSweep(CommandLine command, AdminOptions options, String verb) {
         this.command = command;
         this.options = options;
         this.verb = verb;
     }
 
-    /** What is done. */
+    /** The bulk operation. */
     interface Work {
         MessagesHandled run(EponaAdmin admin, LongConsumer progress) throws JMSException;
     }

@@ -22,17 +22,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows messages. */
+/** Browses a queue. */
 @Command(
         name = "browse",
         sortOptions = false,
         description = {
-            "Shows the messages that are in a queue now, those in flight included, in the order of delivery.",
-            "With --json their bodies, too, as epona receive prints them."
+            "List the messages in a queue in delivery order, including in-flight ones, without consuming them.",
+            "With --json, also prints properties and bodies; bodies are formatted as by epona receive."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class MessagesBrowseCommand implements Callable<Integer>, Verbose {
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;

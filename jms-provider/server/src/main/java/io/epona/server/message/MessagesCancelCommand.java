@@ -13,14 +13,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Removes messages that wait for their time. */
+/** Removes delayed messages. */
 @Command(
         name = "cancel",
         sortOptions = false,
-        description = "Removes messages of a queue that wait for their time, and prints how many. Others stay.",
+        description = "Remove delayed messages from a queue, and print the count. Other messages are not affected.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class MessagesCancelCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
         name = "messages",
         sortOptions = false,
         description =
-                "Shows, removes and moves messages in the queues of a broker that runs, finds those of the past, and has them come again.",
+                "Browse, purge, move, reschedule, search, trace and replay the messages of a running broker.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {
@@ -33,6 +33,6 @@ public final class MessagesCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "which command? one of browse, purge, move, replay, delayed, reschedule, cancel, find, trace");
+                "missing command, expected one of: browse, purge, move, replay, delayed, reschedule, cancel, find, trace");
     }
 }

@@ -14,14 +14,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lists messages that wait for their time. */
+/** Lists delayed messages. */
 @Command(
         name = "delayed",
         sortOptions = false,
-        description = "Lists the messages of a queue that wait for their time, and when they are due.",
+        description = "List the delayed messages of a queue, with their due times.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class MessagesDelayedCommand implements Callable<Integer>, Verbose {
     private static final String[] HEADINGS = {"MESSAGE", "DUE", "SENT", "DELIVERIES", "BYTES"};
 

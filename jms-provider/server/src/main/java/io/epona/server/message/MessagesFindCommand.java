@@ -19,17 +19,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Finds messages in the log of a broker. */
+/** Searches a broker's journal for messages. */
 @Command(
         name = "find",
         sortOptions = false,
         description = {
-            "Finds persistent messages, in queues and among those that were consumed and are still in the log.",
-            "The whole log is searched, unless --from says where to begin."
+            "Search for persistent messages, including consumed ones that the journal still retains.",
+            "Searches the whole journal unless --from is given."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done, also if none was found", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
 final class MessagesFindCommand implements Callable<Integer>, Verbose {
     private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
 
@@ -37,36 +37,36 @@ final class MessagesFindCommand implements Callable<Integer>, Verbose {
             paramLabel = "DESTINATION",
             arity = "0..1",
             defaultValue = "*",
-            description = "queue://name or topic://name that they were sent to (default: any)")
+            description = "queue://name or topic://name that the messages were sent to (default: any)")
     private String destination;
 
-    @Option(names = "--id", paramLabel = "ID", description = "The one with this JMSMessageID.")
+    @Option(names = "--id", paramLabel = "ID", description = "Match this JMSMessageID.")
     private String id;
 
-    @Option(names = "--correlation-id", paramLabel = "ID", description = "Those with this JMSCorrelationID.")
+    @Option(names = "--correlation-id", paramLabel = "ID", description = "Match this JMSCorrelationID.")
     private String correlationId;
 
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "Those with this property, a text or a number; may be repeated.")
+            description = "Match a string or numeric property; may be repeated.")
     private Map<String, String> properties = Map.of();
 
     @Option(
             names = "--selector",
             paramLabel = "SELECTOR",
             defaultValue = "",
-            description = "Those that the message selector selects.")
+            description = "JMS message selector.")
     private String selector;
 
     @Option(
             names = "--from",
             paramLabel = "TIME",
             defaultValue = "",
-            description = "Those that came since then: 2026-12-19T10:00:00Z, or -2h for two hours ago (s, m, h, d).")
+            description = "Earliest arrival time: 2026-12-19T10:00:00Z, or -2h for two hours ago (units: s, m, h, d).")
     private String from;
 
-    @Option(names = "--to", paramLabel = "TIME", defaultValue = "", description = "Those that came before that.")
+    @Option(names = "--to", paramLabel = "TIME", defaultValue = "", description = "Latest arrival time, exclusive.")
     private String to;
 
     @Mixin

@@ -18,21 +18,21 @@ import picocli.CommandLine.Spec;
         name = "move",
         sortOptions = false,
         description = {
-            "Moves the messages that are in a queue now to the end of another, and prints how many.",
-            "They keep all that they were sent with but their destination, delays included.",
-            "Those in flight or locked by a branch stay and are counted as leftInFlight."
+            "Move the current messages of a queue to the tail of another, and print the count.",
+            "Only their destination changes; delivery delays are preserved.",
+            "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed; standard error says how far it came", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
 final class MessagesMoveCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "QUEUE", description = "queue://name, to move from")
+    @Parameters(index = "0", paramLabel = "QUEUE", description = "Source queue, as queue://name.")
     private String queue;
 
-    @Parameters(index = "1", paramLabel = "TARGET", description = "queue://name, to move to; it must exist")
+    @Parameters(index = "1", paramLabel = "TARGET", description = "Target queue, as queue://name; must exist.")
     private String target;
 
     @Mixin

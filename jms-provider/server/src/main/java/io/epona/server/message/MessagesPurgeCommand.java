@@ -18,12 +18,12 @@ import picocli.CommandLine.Spec;
         name = "purge",
         sortOptions = false,
         description = {
-            "Removes the messages that are in a queue now, delayed ones included, and prints how many.",
-            "Those in flight or locked by a branch stay and are counted as leftInFlight."
+            "Remove the current messages of a queue, including delayed ones, and print the count.",
+            "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed; standard error says how far it came", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
 final class MessagesPurgeCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;

@@ -25,55 +25,55 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has messages of the past come again. */
+/** Replays messages from a destination's history. */
 @Command(
         name = "replay",
         sortOptions = false,
         description = {
-            "Has messages come again that came to a queue or topic in the past, consumed or not, and prints how many.",
-            "They are as they were, with the property JMS_Epona_Replayed, ready at once, and do not expire.",
-            "How far back that goes is a matter of the destinations' property retentionMs.",
-            "If it ends early, the same command goes on where it was."
+            "Replay messages from the history of a queue or topic, consumed or not, and print the count.",
+            "Replayed messages have the property JMS_Epona_Replayed, are available at once, and do not expire.",
+            "The destination property retentionMs determines how much history is available.",
+            "If the replay is interrupted, run the same command again to resume it."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed; the same command goes on", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed; run the same command to resume", "2:usage error"})
 final class MessagesReplayCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "SOURCE", description = "queue://name or topic://name that they came to")
+    @Parameters(paramLabel = "SOURCE", description = "queue://name or topic://name that the messages were sent to")
     private String source;
 
     @Option(
             names = "--from",
             paramLabel = "TIME",
-            description = "Those that came since then: 2026-12-19T10:00:00Z, or -2h for two hours ago (s, m, h, d).")
+            description = "Earliest arrival time: 2026-12-19T10:00:00Z, or -2h for two hours ago (units: s, m, h, d).")
     private String from;
 
-    @Option(names = "--to", paramLabel = "TIME", description = "Those that came before that (default: until now).")
+    @Option(names = "--to", paramLabel = "TIME", description = "Latest arrival time, exclusive (default: now).")
     private String to;
 
     @Option(
             names = "--selector",
             paramLabel = "SELECTOR",
             defaultValue = "",
-            description = "Those that the message selector selects (default: all).")
+            description = "JMS message selector (default: all messages).")
     private String selector;
 
     @Option(
             names = "--to-queue",
             paramLabel = "QUEUE",
-            description = "The queue in which they come again, which must exist (default: that of SOURCE).")
+            description = "Existing queue to replay into (default: SOURCE).")
     private String target;
 
     @Option(
             names = "--resume",
             paramLabel = "REPLAY",
-            description = "Goes on with a replay that was ended: its number, with the other options as they were.")
+            description = "Resume the interrupted replay with this number; the other options must be the same.")
     private Long replay;
 
-    @Option(names = "--anew", description = "Begins at --from even if the same command has ended early before.")
+    @Option(names = "--anew", description = "Restart at --from instead of resuming an interrupted replay.")
     private boolean isAnew;
 
     @Mixin
@@ -90,10 +90,10 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         options.begin();
         Progress progress = new Progress(spec.commandLine().getErr(), "replayed");
         try (EponaAdmin admin = options.connect()) {
-            // The times count as they were typed: an age is another time with each start.
+            // Name the replay by the times as typed: a relative time resolves differently on each run.
             NamedReplay named = admin.namedReplay("--from " + from + " --to " + to, wanted);
             long number = replay == null ? begin(named) : replay;
-            tell("if this ends early, go on by the same command with --resume " + number);
+            tell("if interrupted, run the same command with --resume " + number);
             progress.start();
             long[] shown = new long[1];
             long count;
@@ -119,7 +119,7 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         }
         NamedReplay.Start start = named.begin();
         if (start.isResumed()) {
-            tell("going on where the same command ended, with the times of then; --anew begins again");
+            tell("resuming an interrupted replay with its original time range; use --anew to restart");
         }
         return start.number();
     }
@@ -133,11 +133,11 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         String name = AdminOptions.requireName(source);
         boolean isTopic = Destinations.isTopic(source);
         if (isTopic && target == null) {
-            throw usage("messages of a topic come again in a queue, so it needs --to-queue: source=" + source);
+            throw usage("replaying a topic requires --to-queue: source=" + source);
         } else if (isAnew && replay != null) {
-            throw usage("--anew begins a replay and --resume goes on with one, give one of them: replay=" + replay);
+            throw usage("--anew and --resume are mutually exclusive: replay=" + replay);
         } else if (from == null && replay == null) {
-            throw usage("since when? --from is missing: source=" + source);
+            throw usage("--from is missing: source=" + source);
         }
         Instant start = from == null ? Instant.EPOCH : time("--from", from, now);
         Instant end = to == null ? null : time("--to", to, now);
@@ -145,7 +145,7 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
                 !isTopic, name, start, end, selector, target == null ? name : AdminOptions.queueName(toUri(target)));
     }
 
-    /** {@code --to-queue} is a queue by its name, so that needs no scheme. */
+    /** {@code --to-queue} is always a queue, so its scheme is optional. */
     private static String toUri(String queue) {
         return queue.contains("://") ? queue : "queue://" + queue;
     }

@@ -18,17 +18,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Moves messages in time that wait for theirs. */
+/** Changes the due time of delayed messages. */
 @Command(
         name = "reschedule",
         sortOptions = false,
         description = {
-            "Has messages of a queue that wait for their time wait until another one, and prints how many.",
-            "Those are messages that were sent with a delay, and some that wait for their next delivery."
+            "Change the due time of delayed messages in a queue, and print the count.",
+            "Applies to messages sent with a delivery delay, and to some that are waiting for redelivery."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class MessagesRescheduleCommand implements Callable<Integer>, Verbose {
     @Spec
     private CommandSpec spec;
@@ -40,7 +40,7 @@ final class MessagesRescheduleCommand implements Callable<Integer>, Verbose {
             names = "--to",
             paramLabel = "TIME",
             required = true,
-            description = "When they are due: now, 2026-12-19T10:00:00Z, or +2h for two hours from now (s, m, h, d).")
+            description = "New due time: now, 2026-12-19T10:00:00Z, or +2h for two hours from now (units: s, m, h, d).")
     private String to;
 
     @Mixin

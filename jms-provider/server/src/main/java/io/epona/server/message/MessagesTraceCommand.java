@@ -14,18 +14,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows what became of a message. */
+/** Shows the lifecycle of a message. */
 @Command(
         name = "trace",
         sortOptions = false,
         description = {
-            "Shows what became of a persistent message, as far as the log of the broker goes back: when it was stored,",
-            "came back, was moved, dead-lettered or replayed, and left its queues; and, as far as the broker remembers",
-            "it, to which consumers it was handed out, and why it left."
+            "Show the lifecycle of a persistent message.",
+            "From the retained journal: when it was stored, requeued, moved, dead-lettered, replayed and removed.",
+            "From the broker's recent trace: which consumers it was delivered to, and why it was removed."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done, also if the log says nothing", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
 final class MessagesTraceCommand implements Callable<Integer>, Verbose {
     private static final String[] HEADINGS = {"TIME", "EVENT", "DESTINATION", "DETAIL"};
 

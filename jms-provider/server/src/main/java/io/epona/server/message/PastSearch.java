@@ -3,20 +3,20 @@ package io.epona.server.message;
 import io.epona.protocol.text.PastTime;
 import java.time.Instant;
 
-/** Which messages of the past are looked for, as the report {@code pastMessages} is told. */
+/** Builds the argument of the report {@code pastMessages}, which searches the message history. */
 public final class PastSearch {
-    /** The report. */
+    /** The name of the report. */
     public static final String REPORT = "pastMessages";
 
     private PastSearch() {}
 
     /**
-     * What the report is to tell of.
+     * Returns the report's argument.
      *
-     * @param destination where they were sent to, {@code *} for anywhere
-     * @param from since when they came, empty for as long as the log goes back
-     * @param to before when they came, empty for now
-     * @throws IllegalArgumentException if one of these is none, saying what would be
+     * @param destination the destination that the messages were sent to, or {@code *} for any
+     * @param from the earliest arrival time, or empty for the start of the journal
+     * @param to the latest arrival time (exclusive), or empty for now
+     * @throws IllegalArgumentException if the destination or a time is malformed
      */
     public static String about(String destination, String from, String to, String selector, Instant now) {
         boolean isNamed = destination.matches("(queue|topic)://\\S+");

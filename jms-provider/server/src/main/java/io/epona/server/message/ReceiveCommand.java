@@ -30,15 +30,15 @@ import picocli.CommandLine.Spec;
         name = "receive",
         sortOptions = false,
         description = {
-            "Prints the body of each message on a line of its own: text as it is, bytes in Base64, maps and streams as JSON.",
-            "A message is acknowledged when its line has been written, so what could not be written stays at the broker."
+            "Consume messages and print one body per line: text unchanged, bytes in Base64, maps and streams as JSON.",
+            "A message is acknowledged only after its line is written, so a write error leaves it on the broker."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:received all, or as many as asked for",
-            "1:failed, or --count messages did not come in time",
-            "2:command line not understood"
+            "0:all available messages, or --count messages, received",
+            "1:failed, or timed out before --count messages arrived",
+            "2:usage error"
         })
 public final class ReceiveCommand implements Callable<Integer>, Verbose {
     @Spec
@@ -47,26 +47,26 @@ public final class ReceiveCommand implements Callable<Integer>, Verbose {
     @Mixin
     private ConnectionOptions connection;
 
-    @Option(names = "--count", paramLabel = "N", description = "Ends after N messages.")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N messages.")
     private Long count;
 
     @Option(
             names = "--timeout",
             paramLabel = "MS",
             defaultValue = "1000",
-            description = "Ends when nothing has come for so many milliseconds (default: ${DEFAULT-VALUE}).")
+            description = "Exit if no message arrives for this many milliseconds (default: ${DEFAULT-VALUE}).")
     private long timeoutMs;
 
-    @Option(names = "--follow", description = "Waits for messages until it is stopped.")
+    @Option(names = "--follow", description = "Keep waiting for messages until interrupted.")
     private boolean isFollowing;
 
     @Option(
             names = "--durable",
             paramLabel = "NAME",
-            description = "Receives from a durable subscription of the topic, made if it is not there.")
+            description = "Consume from this durable subscription of the topic; created if missing.")
     private String subscription;
 
-    @Option(names = "--client-id", paramLabel = "ID", description = "The client that the subscription belongs to.")
+    @Option(names = "--client-id", paramLabel = "ID", description = "Client ID that owns the subscription.")
     private String clientId;
 
     @Mixin

@@ -16,12 +16,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes messages and acknowledges them after that: a batch is flushed before it is acknowledged, and a batch ends
- * whenever there is nothing more to receive at once. Single use; {@link #stop} may be called from any thread.
+ * The loop of {@code epona receive}: prints messages, and acknowledges each batch after flushing it. A batch ends when
+ * it is full or no message is immediately available. Single use; {@link #stop} may be called from any thread.
  */
 final class Reception {
     private static final int BATCH_LIMIT = 100;
-    /** How soon a reception without messages notices that it is to stop. */
+    /** How often an idle loop checks for a stop request. */
     private static final long POLL_MS = 100;
 
     private static final long STOP_LIMIT_MS = 2_000;
@@ -37,8 +37,8 @@ final class Reception {
     private Message last;
 
     /**
-     * @param countLimit ends after so many messages
-     * @param timeoutMs ends when nothing has come for so long
+     * @param countLimit the number of messages after which the loop ends
+     * @param timeoutMs the idle time after which the loop ends
      */
     Reception(OutputStream out, Progress progress, long countLimit, long timeoutMs) {
         this.out = new BufferedOutputStream(out, 1 << 16);
@@ -48,9 +48,9 @@ final class Reception {
     }
 
     /**
-     * Receives until there is nothing more to do.
+     * Receives until the count limit, the idle timeout or a stop request.
      *
-     * @throws CommandException if the output does not take what is written
+     * @throws CommandException if writing to the output fails
      */
     void run(MessageConsumer consumer) throws JMSException, CommandException {
         progress.start();
@@ -62,7 +62,7 @@ final class Reception {
         }
     }
 
-    /** Asks the reception to end and waits a moment until it has acknowledged what it wrote. */
+    /** Requests a stop, and waits briefly for the loop to acknowledge what it has written. */
     void stop() {
         isStopped = true;
         try {
@@ -121,7 +121,7 @@ final class Reception {
     private CommandException outputClosed(IOException e) {
         return new CommandException(
                 ExitCode.FAILED,
-                "standard output takes no more, the rest stays at the broker: received=" + progress.count() + " cause="
+                "cannot write to standard output, the remaining messages stay on the broker: received=" + progress.count() + " cause="
                         + ErrorLine.cause(e),
                 e);
     }

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What became of the messages of a command. Thread-safe. */
+/** Tracks which input lines of {@code epona send} were confirmed. Thread-safe. */
 final class SendResult {
     private static final int SHOWN_LIMIT = 10;
 
     private final Progress progress;
-    /** No more than a window or a transaction holds, because nothing is sent after the first failure. */
+    /** Bounded by the window or transaction size, because sending stops at the first failure. */
     private final TreeSet<Long> unconfirmed = new TreeSet<>();
 
     private Exception cause;
@@ -26,7 +26,7 @@ final class SendResult {
         progress.add(count);
     }
 
-    /** The lines from the first to the last cannot be taken for sent. */
+    /** Records an inclusive range of lines as unconfirmed. */
     synchronized void notConfirmed(long firstLine, long lastLine, Exception e) {
         for (long line = firstLine; line <= lastLine; line++) {
             unconfirmed.add(line);

@@ -2,9 +2,11 @@ package io.epona.server.message;
 
 import jakarta.jms.Message;
 
-/** Sends messages and enters what becomes of each into a {@link SendResult}. Confined to one thread. */
+/**
+ * Sends the messages of {@code epona send}, and records each outcome in a {@link SendResult}. Confined to one thread.
+ */
 interface Sender {
-    /** @param line the line of input that the message came from, from 1 on */
+    /** @param line the message's input line, starting at 1 */
     void send(Message message, long line) throws InterruptedException;
 
     /** Waits until the outcome of everything sent is known. */

@@ -6,7 +6,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import java.util.concurrent.Semaphore;
 
-/** Sends without waiting for each message to be confirmed, with a bound on how many are unconfirmed at a time. */
+/** Sends asynchronously, with a limit on the number of unconfirmed messages. */
 final class WindowedSender implements Sender {
     private final MessageProducer producer;
     private final SendResult result;
@@ -31,7 +31,7 @@ final class WindowedSender implements Sender {
         }
     }
 
-    /** The client gives every send an outcome by its own deadlines, so this needs none. */
+    /** Needs no timeout, because the client completes or fails every send within its own. */
     @Override
     public void finish() throws InterruptedException {
         room.acquire(window);

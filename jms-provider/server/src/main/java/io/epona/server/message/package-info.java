@@ -1,4 +1,2 @@
-/**
- * Commands about messages: {@code epona send}, {@code receive} and {@code messages}, with what they do.
- */
+/** The message commands: {@code epona send}, {@code receive} and {@code messages}. */
 package io.epona.server.message;

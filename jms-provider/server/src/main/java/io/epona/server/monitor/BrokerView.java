@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a broker told of itself, at one time or shortly after one another. Rows have their values by name, as the manual lists
- * them.
+ * A snapshot of a broker's reports. They are read one after another, so it is not atomic. Rows are keyed by the column
+ * names in the manual.
  *
  * @param cluster empty for a single broker
  */
@@ -20,7 +20,7 @@ public record BrokerView(
         List<Map<String, Object>> destinations,
         List<Map<String, Object>> slowConsumers,
         Optional<ClusterView> cluster) {
-    /** Asks a broker; blocks. */
+    /** Reads the reports from a broker. Blocks. */
     public static BrokerView of(EponaAdmin admin) throws JMSException {
         return new BrokerView(
                 status(admin),
@@ -29,24 +29,24 @@ public record BrokerView(
                 ClusterRows.read(admin));
     }
 
-    /** The broker as a whole; blocks. */
+    /** Reads the broker's status row. Blocks. */
     public static Map<String, Object> status(EponaAdmin admin) throws JMSException {
         return new LinkedHashMap<>(rows(admin, "status", "").get(0));
     }
 
-    /** All rows of a report; blocks. */
+    /** Reads all rows of a report. Blocks. */
     public static List<Map<String, Object>> rows(EponaAdmin admin, String report, String about) throws JMSException {
         List<Map<String, Object>> rows = new ArrayList<>();
         admin.forEachRow(report, about, rows::add);
         return rows;
     }
 
-    /** A number in a row; 0 if an older broker does not say it. */
+    /** Returns a numeric column, or 0 if an older broker does not report it. */
     public static long number(Map<String, Object> row, String name) {
         return row.get(name) instanceof Long number ? number : 0;
     }
 
-    /** What is so or not; not, if an older broker does not say it. */
+    /** Returns a boolean column, or false if an older broker does not report it. */
     public static boolean is(Map<String, Object> row, String name) {
         return Boolean.TRUE.equals(row.get(name));
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class ClusterFindings {
     private ClusterFindings() {}
 
-    /** The worst first: divergence, a missing quorum, then each member that is not healthy. */
+    /** Returns the most severe first: divergence, loss of quorum, then each unhealthy member. */
     public static List<Finding> in(ClusterView view) {
         List<Finding> findings = new ArrayList<>();
         for (Member member : view.members()) {
@@ -18,9 +18,9 @@ public final class ClusterFindings {
                 findings.add(
                         new Finding(
                                 subject(member),
-                                "has diverged (critical), it keeps committed data that the quorum lacks: directory="
+                                "has diverged (critical), it holds committed data that the quorum lacks: directory="
                                         + member.alarm(),
-                                "recover its messages with epona journal export; the alarm ends when the diverged-* directory is removed"));
+                                "recover its messages with epona journal export, then remove the diverged-* directory to clear the alarm"));
             }
         }
         if (!view.hasQuorum()) {
@@ -41,8 +41,8 @@ public final class ClusterFindings {
                         view,
                         member,
                         "has no leader or is catching up",
-                        "if this lasts, check its log and that UDP passes between the nodes in both directions");
-            case STARTING -> unhealthy(view, member, "is starting", "if this lasts, its log says what it waits for");
+                        "if this persists, check its log and that UDP passes between the nodes in both directions");
+            case STARTING -> unhealthy(view, member, "is starting", "if this persists, check its log");
             case RESYNCING ->
                 unhealthy(
                         view,
@@ -53,7 +53,7 @@ public final class ClusterFindings {
                                 : "it may need a leader: start the missing nodes or, if a majority has lost its data, recover"
                                         + " with epona cluster detach");
             case DISK_FULL ->
-                unhealthy(view, member, "has a full disk", "free space or consume messages, and it rejoins by itself");
+                unhealthy(view, member, "has a full disk", "free up disk space or consume messages, and it rejoins automatically");
             case UNREACHABLE ->
                 unhealthy(view, member, "is unreachable", "start it, or check the network between the nodes");
         };

@@ -17,31 +17,31 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Something that needs attention.
+ * A problem that needs an operator's attention.
  *
- * @param subject a destination, or a part of the broker
- * @param problem what is wrong with it
- * @param remedy what to do
+ * @param subject the affected destination or part of the broker
+ * @param problem what is wrong, phrased to follow the subject
+ * @param remedy the suggested action
  */
 public record Finding(String subject, String problem, String remedy) {
-    /** A transaction manager that lives comes back for its branches sooner. */
+    /** A working transaction manager resolves its prepared branches sooner than this. */
     private static final long OLD_BRANCH_MS = Duration.ofMinutes(10).toMillis();
 
     private static final long STANDSTILL_MS = Duration.ofMinutes(5).toMillis();
-    /** With less than so many files of the journal, the disk is about to be full. */
+    /** The disk counts as nearly full if it has room for fewer segments than this. */
     private static final int FEW_SEGMENTS = 8;
 
     private static final double NEAR_BUDGET = 0.8;
 
-    /** What may happen at a limit that senders notice. */
+    /** The values of {@code atLimit} that block or reject producers. */
     private static final Set<Object> KEEPING_OUT = Set.of("block", "refuse");
 
     private static final String TOPIC = "topic://";
 
-    /** More would not be read, and a broker may have very many queues. */
+    /** Caps the number of findings, since a broker may have very many queues. */
     private static final int LIMIT = 100;
 
-    /** What is wrong as far as can be seen; the worst first. */
+    /** Returns the problems that a snapshot shows, most severe first. */
     public static List<Finding> in(BrokerView view) {
         List<Finding> findings = new ArrayList<>();
         view.cluster().map(ClusterFindings::in).ifPresent(findings::addAll);
@@ -69,15 +69,15 @@ public record Finding(String subject, String problem, String remedy) {
         long segment = number(status, "journalSegmentBytes");
         if (is(status, "diskFull")) {
             findings.add(new Finding(
-                    "disk", "is full: messages are refused, freeBytes=" + free, "free space, or consume messages"));
+                    "disk", "is full: messages are rejected, freeBytes=" + free, "free up disk space, or consume messages"));
         } else if (free < FEW_SEGMENTS * segment) {
-            findings.add(new Finding("disk", "is nearly full: freeBytes=" + free, "free space"));
+            findings.add(new Finding("disk", "is nearly full: freeBytes=" + free, "free up disk space"));
         }
         long memory = number(status, "memoryBytes");
         if (memory >= number(status, "memoryLimitBytes")) {
             findings.add(new Finding(
                     "memory",
-                    "of messages is used up: bytes=" + memory,
+                    "limit for messages is reached: bytes=" + memory,
                     "consume non-persistent messages, or raise limits.memory"));
         }
         addBudgets(status, findings);
@@ -85,8 +85,8 @@ public record Finding(String subject, String problem, String remedy) {
         if (branchMs > OLD_BRANCH_MS) {
             findings.add(new Finding(
                     "transactions",
-                    "wait for a decision: count=" + number(status, "preparedBranches") + " longest=" + time(branchMs),
-                    "start their transaction manager, or decide them: epona tx list"));
+                    "are in doubt: count=" + number(status, "preparedBranches") + " longest=" + time(branchMs),
+                    "start their transaction manager, or resolve them manually: epona tx list"));
         }
     }
 
@@ -135,16 +135,16 @@ public record Finding(String subject, String problem, String remedy) {
                     "epona destinations resume '" + name + "'"));
         } else if (!limit.isEmpty()) {
             findings.add(new Finding(
-                    name, "is full, and takes no messages in: " + limit, "epona consumers list '" + name + "'"));
+                    name, "is full and accepts no messages: " + limit, "epona consumers list '" + name + "'"));
         } else if (is(destination, "deadLetterQueue") && messages > 0) {
             findings.add(new Finding(
                     name,
-                    "has messages that were given up: count=" + messages,
+                    "has dead letters: count=" + messages,
                     "epona messages browse '" + name + "'"));
         } else if (oldestMs > STANDSTILL_MS && number(destination, "consumers") > 0) {
             findings.add(new Finding(
                     name,
-                    "stands still although it has consumers: messages=" + messages + " oldest=" + time(oldestMs),
+                    "is stalled although it has consumers: messages=" + messages + " oldest=" + time(oldestMs),
                     "epona consumers list '" + name + "'"));
         }
     }
@@ -155,7 +155,7 @@ public record Finding(String subject, String problem, String remedy) {
         return !isPattern && KEEPING_OUT.contains(destination.get("atLimit"));
     }
 
-    /** The limit that keeps messages out, empty if none does. */
+    /** Returns the limit that is reached as key=value, or an empty string. */
     private static String reached(Map<String, Object> destination, long messages, long oldestMs) {
         long bytes = number(destination, "bytes");
         for (Map.Entry<String, Long> each : Map.of("maxMessages", messages, "maxBytes", bytes, "maxAgeMs", oldestMs)
@@ -172,12 +172,12 @@ public record Finding(String subject, String problem, String remedy) {
         return Duration.ofSeconds(ms / 1_000).toString().substring(2).toLowerCase(Locale.ROOT);
     }
 
-    /** For people. */
+    /** Formats the finding as one line of text. */
     public String line() {
         return "! " + subject + " " + problem + "; " + remedy;
     }
 
-    /** For JSON. */
+    /** Returns the fields for JSON output. */
     public Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("subject", subject);

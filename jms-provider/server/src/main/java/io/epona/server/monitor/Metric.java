@@ -4,235 +4,235 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** What is measured for Prometheus, apart from histograms. Names are those of the manual, and stay. */
+/** The Prometheus gauges and counters. Their names are documented and stable. */
 public enum Metric {
-    /** Messages. */
-    MESSAGES(Of.DESTINATION, "messages", "messages", "that are there, those in flight and delayed ones included"),
+    /** Queue depth. */
+    MESSAGES(Of.DESTINATION, "messages", "messages", "Messages in the destination, including in-flight and delayed ones"),
     /** Bytes. */
-    MESSAGE_BYTES(Of.DESTINATION, "message_bytes", "bytes", "of these messages, encoded"),
+    MESSAGE_BYTES(Of.DESTINATION, "message_bytes", "bytes", "Encoded size of the messages in the destination"),
     /** In flight. */
     IN_FLIGHT(
-            Of.DESTINATION, "in_flight_messages", "inFlight", "messages that consumers have and have not acknowledged"),
+            Of.DESTINATION, "in_flight_messages", "inFlight", "Messages delivered to consumers and not yet acknowledged"),
     /** Delayed. */
-    DELAYED(Of.DESTINATION, "delayed_messages", "delayed", "messages that wait for their time"),
+    DELAYED(Of.DESTINATION, "delayed_messages", "delayed", "Messages that are not yet due for delivery"),
     /** Age. */
     OLDEST(
             Of.DESTINATION,
             "oldest_message_age_seconds",
             "oldestMs",
-            "since when the oldest message is there that does not wait for its time; 0: none"),
+            "Age of the oldest message that is not delayed; 0 if there is none"),
     /** Consumers. */
-    CONSUMERS(Of.DESTINATION, "consumers", "consumers", "that are open"),
-    /** In. */
-    RECEIVED(Of.DESTINATION, "received_messages_total", "received", "messages that came in"),
-    /** Out. */
-    ACKNOWLEDGED(Of.DESTINATION, "acknowledged_messages_total", "acknowledged", "messages that were consumed"),
-    /** Again. */
-    REDELIVERED(Of.DESTINATION, "redelivered_messages_total", "redelivered", "deliveries that were not the first ones"),
-    /** Given up. */
+    CONSUMERS(Of.DESTINATION, "consumers", "consumers", "Open consumers of the destination"),
+    /** Enqueued. */
+    RECEIVED(Of.DESTINATION, "received_messages_total", "received", "Messages added to the destination"),
+    /** Acknowledged. */
+    ACKNOWLEDGED(Of.DESTINATION, "acknowledged_messages_total", "acknowledged", "Messages consumed and acknowledged"),
+    /** Redelivered. */
+    REDELIVERED(Of.DESTINATION, "redelivered_messages_total", "redelivered", "Redeliveries"),
+    /** Dead-lettered. */
     DEAD_LETTERED(
             Of.DESTINATION,
             "dead_lettered_messages_total",
             "deadLettered",
-            "messages given up after too many deliveries"),
-    /** Too many. */
-    LIMITED(Of.DESTINATION, "limited_messages_total", "limited", "messages given up since a limit was reached"),
-    /** Too late. */
-    EXPIRED(Of.DESTINATION, "expired_messages_total", "expired", "messages that expired"),
-    /** Most messages. */
-    MAX_MESSAGES(Of.DESTINATION, "max_messages", "maxMessages", "messages that it keeps at most; 0: no limit"),
-    /** Most bytes. */
-    MAX_BYTES(Of.DESTINATION, "max_message_bytes", "maxBytes", "bytes that these may have; 0: no limit"),
+            "Messages dead-lettered after too many delivery attempts"),
+    /** Evicted by a limit. */
+    LIMITED(Of.DESTINATION, "limited_messages_total", "limited", "Messages dropped or dead-lettered because a limit was reached"),
+    /** Expired. */
+    EXPIRED(Of.DESTINATION, "expired_messages_total", "expired", "Expired messages"),
+    /** Message limit. */
+    MAX_MESSAGES(Of.DESTINATION, "max_messages", "maxMessages", "Maximum number of messages in the destination; 0 if unlimited"),
+    /** Size limit. */
+    MAX_BYTES(Of.DESTINATION, "max_message_bytes", "maxBytes", "Maximum total size of the messages in the destination; 0 if unlimited"),
     /** Paused. */
-    PAUSED(Of.DESTINATION, "paused", "paused", "1 while senders or receivers are paused"),
+    PAUSED(Of.DESTINATION, "paused", "paused", "1 while producers or consumers are paused"),
 
     /** Destinations. */
-    DESTINATIONS(Of.BROKER, "destinations", "destinations", "queues and topics"),
+    DESTINATIONS(Of.BROKER, "destinations", "destinations", "Number of queues and topics"),
     /** All messages. */
-    ALL_MESSAGES(Of.BROKER, "messages", "messages", "in all destinations"),
+    ALL_MESSAGES(Of.BROKER, "messages", "messages", "Messages in all destinations"),
     /** Dead letters. */
     DEAD_LETTERS(
-            Of.BROKER, "dead_letters", "deadLetters", "messages in queues for those that were given up or expired"),
-    /** The oldest of all. */
-    ALL_OLDEST(Of.BROKER, "oldest_message_age_seconds", "oldestMs", "the highest age of all destinations"),
-    /** All in. */
-    ALL_RECEIVED(Of.BROKER, "received_messages_total", "received", "messages that producers sent"),
-    /** All out. */
+            Of.BROKER, "dead_letters", "deadLetters", "Messages in dead-letter and expiry queues"),
+    /** Oldest message. */
+    ALL_OLDEST(Of.BROKER, "oldest_message_age_seconds", "oldestMs", "Age of the oldest message in any destination"),
+    /** Total enqueued. */
+    ALL_RECEIVED(Of.BROKER, "received_messages_total", "received", "Messages received from producers"),
+    /** Total acknowledged. */
     ALL_ACKNOWLEDGED(
             Of.BROKER,
             "acknowledged_messages_total",
             "acknowledged",
-            "messages that were consumed; one for each subscription"),
-    /** All again. */
-    ALL_REDELIVERED(Of.BROKER, "redelivered_messages_total", "redelivered", "deliveries that were not the first ones"),
-    /** All given up. */
+            "Messages consumed and acknowledged, counted once per subscription"),
+    /** Total redelivered. */
+    ALL_REDELIVERED(Of.BROKER, "redelivered_messages_total", "redelivered", "Redeliveries"),
+    /** Total dead-lettered. */
     ALL_DEAD_LETTERED(
-            Of.BROKER, "dead_lettered_messages_total", "deadLettered", "messages given up after too many deliveries"),
-    /** All too many. */
-    ALL_LIMITED(Of.BROKER, "limited_messages_total", "limited", "messages given up since a limit was reached"),
-    /** All too late. */
-    ALL_EXPIRED(Of.BROKER, "expired_messages_total", "expired", "messages that expired"),
+            Of.BROKER, "dead_lettered_messages_total", "deadLettered", "Messages dead-lettered after too many delivery attempts"),
+    /** Total evicted by a limit. */
+    ALL_LIMITED(Of.BROKER, "limited_messages_total", "limited", "Messages dropped or dead-lettered because a limit was reached"),
+    /** Total expired. */
+    ALL_EXPIRED(Of.BROKER, "expired_messages_total", "expired", "Expired messages"),
     /** Connections. */
-    CONNECTIONS(Of.BROKER, "connections", "connections", "of clients, lost ones included"),
+    CONNECTIONS(Of.BROKER, "connections", "connections", "Client connections, including lost ones that can still be resumed"),
     /** Lost connections. */
-    LOST_CONNECTIONS(Of.BROKER, "lost_connections", "lostConnections", "connections whose clients may still come back"),
+    LOST_CONNECTIONS(Of.BROKER, "lost_connections", "lostConnections", "Lost connections that their clients can still resume"),
     /** Sessions. */
-    SESSIONS(Of.BROKER, "sessions", "sessions", "of all connections"),
+    SESSIONS(Of.BROKER, "sessions", "sessions", "Sessions on all connections"),
     /** All consumers. */
-    ALL_CONSUMERS(Of.BROKER, "consumers", "consumers", "of all connections"),
-    /** Slow ones. */
+    ALL_CONSUMERS(Of.BROKER, "consumers", "consumers", "Consumers on all connections"),
+    /** Slow consumers. */
     SLOW_CONSUMERS(
             Of.BROKER,
             "slow_consumers",
             "slowConsumers",
-            "that have not acknowledged anything for 30 seconds, while messages wait"),
-    /** Producers held back. */
+            "Consumers that have acknowledged nothing for 30 seconds while messages are waiting"),
+    /** Blocked producers. */
     WAITING_PRODUCERS(
-            Of.BROKER, "waiting_producers", "waitingProducers", "sessions that may not send for lack of room"),
+            Of.BROKER, "waiting_producers", "waitingProducers", "Sessions whose sends are blocked by flow control"),
     /** Contained failures. */
     FAILED_REQUESTS(
-            Of.BROKER, "failed_requests_total", "failedRequests", "requests that failed with an internal error"),
+            Of.BROKER, "failed_requests_total", "failedRequests", "Requests that failed with an internal error"),
     /** In doubt. */
-    PREPARED(Of.BROKER, "prepared_branches", "preparedBranches", "transactions that wait for their managers' decision"),
+    PREPARED(Of.BROKER, "prepared_branches", "preparedBranches", "Prepared (in-doubt) XA branches waiting for their transaction manager"),
     /** Longest in doubt. */
     OLDEST_PREPARED(
-            Of.BROKER, "oldest_prepared_branch_age_seconds", "oldestPreparedMs", "how long the oldest of these waits"),
+            Of.BROKER, "oldest_prepared_branch_age_seconds", "oldestPreparedMs", "Age of the oldest prepared XA branch"),
     /** Memory. */
-    MEMORY(Of.BROKER, "message_memory_bytes", "memoryBytes", "of messages that are in memory only"),
-    /** Its limit. */
+    MEMORY(Of.BROKER, "message_memory_bytes", "memoryBytes", "Size of the messages that are held only in memory"),
+    /** Memory limit. */
     MEMORY_LIMIT(
-            Of.BROKER, "message_memory_limit_bytes", "memoryLimitBytes", "beyond which such messages spill to disk"),
+            Of.BROKER, "message_memory_limit_bytes", "memoryLimitBytes", "Size above which in-memory messages spill to disk"),
     /** Heap. */
-    HEAP(Of.BROKER, "heap_bytes", "heapBytes", "of the JVM's heap that are used"),
-    /** Its limit. */
-    HEAP_LIMIT(Of.BROKER, "heap_limit_bytes", "heapLimitBytes", "to which the heap may grow"),
+    HEAP(Of.BROKER, "heap_bytes", "heapBytes", "JVM heap in use"),
+    /** Heap limit. */
+    HEAP_LIMIT(Of.BROKER, "heap_limit_bytes", "heapLimitBytes", "Maximum JVM heap size"),
     /** Estimated heap. */
     HEAP_BUDGET_USED(
             Of.BROKER,
             "heap_budget_used_bytes",
             "heapBudgetUsedBytes",
-            "that the broker estimates its state to take of the heap"),
-    /** Its budget. */
+            "Estimated heap usage of the broker's state"),
+    /** Heap budget. */
     HEAP_BUDGET(
-            Of.BROKER, "heap_budget_bytes", "heapBudgetBytes", "at which producers and new destinations are rejected"),
-    /** Rejected for it. */
+            Of.BROKER, "heap_budget_bytes", "heapBudgetBytes", "Heap budget, above which producers and new destinations are rejected"),
+    /** Heap budget rejections. */
     HEAP_BUDGET_REJECTIONS(
             Of.BROKER,
             "heap_budget_rejections_total",
             "heapBudgetRejections",
-            "requests and messages that did not fit into the heap budget"),
+            "Requests and messages rejected because the heap budget was exhausted"),
     /** Direct memory of sockets. */
     SOCKET_BUFFERS(
             Of.BROKER,
             "socket_buffer_bytes",
             "socketBufferBytes",
-            "of direct memory for frames that are partly received or not sent yet"),
-    /** Its budget. */
+            "Direct memory used by partly received and unsent frames"),
+    /** Socket buffer budget. */
     SOCKET_BUFFER_BUDGET(
             Of.BROKER,
             "socket_buffer_budget_bytes",
             "socketBufferBudgetBytes",
-            "that these may take, half in each direction"),
+            "Direct memory budget for socket buffers, half for each direction"),
     /** Sockets. */
-    SOCKETS(Of.BROKER, "sockets", "sockets", "TCP connections of clients"),
-    /** Their budget. */
-    SOCKET_BUDGET(Of.BROKER, "socket_budget", "socketBudget", "at which further ones are rejected"),
+    SOCKETS(Of.BROKER, "sockets", "sockets", "Open TCP connections of clients"),
+    /** Socket budget. */
+    SOCKET_BUDGET(Of.BROKER, "socket_budget", "socketBudget", "Maximum number of TCP connections; further ones are rejected"),
     /** Journal. */
-    JOURNAL(Of.BROKER, "journal_bytes", "journalBytes", "of the log"),
-    /** Its live part. */
-    JOURNAL_NEEDED(Of.BROKER, "journal_needed_bytes", "journalNeededBytes", "of messages in the log that are needed"),
+    JOURNAL(Of.BROKER, "journal_bytes", "journalBytes", "Size of the journal"),
+    /** Live journal data. */
+    JOURNAL_NEEDED(Of.BROKER, "journal_needed_bytes", "journalNeededBytes", "Size of the live messages in the journal"),
     /** Disk. */
-    DISK_FREE(Of.BROKER, "disk_free_bytes", "diskFreeBytes", "that the journal's disk has left"),
+    DISK_FREE(Of.BROKER, "disk_free_bytes", "diskFreeBytes", "Free space on the journal's disk"),
     /** Full disk. */
-    DISK_FULL(Of.BROKER, "disk_full", "diskFull", "1 while messages are refused for lack of disk space"),
+    DISK_FULL(Of.BROKER, "disk_full", "diskFull", "1 while messages are rejected because the disk is full"),
     /** Active format. */
-    EFFECTS_VERSION(Of.BROKER, "effects_version", "effectsVersion", "the active version of the journal's records"),
+    EFFECTS_VERSION(Of.BROKER, "effects_version", "effectsVersion", "Active version of the journal record format"),
     /** Supported format. */
     EFFECTS_SUPPORTED(
             Of.BROKER,
             "effects_supported_version",
             "supportedEffectsVersion",
-            "the highest that this release supports; above the active one while a cluster is being upgraded"),
+            "Highest record format version that this release supports; above the active one during a rolling upgrade"),
     /** Quarantine. */
-    QUARANTINED(Of.BROKER, "quarantined_messages", "quarantined", "damaged messages in the quarantine queue"),
+    QUARANTINED(Of.BROKER, "quarantined_messages", "quarantined", "Damaged messages in the quarantine queue"),
     /** Damage on disk. */
-    DAMAGED_RECORDS(Of.BROKER, "damaged_records_total", "damagedRecords", "damaged places found in the journal"),
+    DAMAGED_RECORDS(Of.BROKER, "damaged_records_total", "damagedRecords", "Damaged regions found in the journal"),
     /** Damage in transit. */
     DAMAGED_IN_TRANSIT(
             Of.BROKER,
             "damaged_in_transit_total",
             "damagedInTransit",
-            "checksum failures between clients and the broker"),
+            "Checksum failures between clients and the broker"),
     /** Scrub progress. */
-    SCRUBBED(Of.BROKER, "scrubbed_bytes_total", "scrubbedBytes", "of the journal that the scrub has checked"),
+    SCRUBBED(Of.BROKER, "scrubbed_bytes_total", "scrubbedBytes", "Journal bytes verified by the scrub"),
     /** Last scrub. */
     LAST_SCRUB(
-            Of.BROKER, "last_scrub_time_seconds", "lastScrubMs", "when the last scrub ended, since 1970; 0: none yet"),
+            Of.BROKER, "last_scrub_time_seconds", "lastScrubMs", "Unix time at which the last scrub finished; 0 if there was none"),
     /** Start. */
-    STARTED(Of.BROKER, "start_time_seconds", "startedMs", "when the broker was started, since 1970"),
+    STARTED(Of.BROKER, "start_time_seconds", "startedMs", "Unix time at which the broker started"),
 
     /** Identity. */
-    NODE(Of.CLUSTER, "node", "node", "the number of this node"),
+    NODE(Of.CLUSTER, "node", "node", "Number of this node"),
     /** Role. */
     ROLE(Of.ROLE, "role", "current", "1 for the current `role` of this node, 0 for the others"),
     /** Term. */
-    TERM(Of.CLUSTER, "term", "term", "the leadership term that this node is in; -1: not known"),
+    TERM(Of.CLUSTER, "term", "term", "Current Raft term of this node; -1 if unknown"),
     /** Commit position. */
     COMMIT_POSITION(
             Of.CLUSTER,
             "commit_position_bytes",
             "logPosition",
-            "up to where this node knows the Raft log to be committed"),
+            "Commit position of the Raft log, as known to this node"),
     /** Size. */
-    MEMBERS(Of.CLUSTER, "members", "memberCount", "configured members"),
+    MEMBERS(Of.CLUSTER, "members", "memberCount", "Configured cluster members"),
     /** Redundancy. */
     HEALTHY_MEMBERS(
-            Of.CLUSTER, "healthy_members", "healthy", "members that are leader or follower, as this node sees them"),
+            Of.CLUSTER, "healthy_members", "healthy", "Members that this node sees as leader or follower"),
     /** Quorum size. */
-    QUORUM_SIZE(Of.CLUSTER, "quorum_size", "quorum", "members that a commit takes"),
+    QUORUM_SIZE(Of.CLUSTER, "quorum_size", "quorum", "Members required to commit"),
     /** Availability. */
     HAS_QUORUM(Of.CLUSTER, "has_quorum", "majority", "1 while this node sees a leader and a quorum of healthy members"),
     /** Elections. */
-    ELECTIONS(Of.CLUSTER, "elections_total", "elections", "elections that this node has seen"),
+    ELECTIONS(Of.CLUSTER, "elections_total", "elections", "Leader elections that this node has seen"),
     /** Resyncs. */
-    RESYNCS(Of.CLUSTER, "resyncs_total", "resyncs", "resyncs of this node from another member"),
+    RESYNCS(Of.CLUSTER, "resyncs_total", "resyncs", "Resyncs of this node from another member"),
     /** Resync progress. */
     RESYNC_COPIED(
-            Of.CLUSTER, "resync_copied_bytes", "resyncCopiedBytes", "that the resync in progress has copied; 0: none"),
+            Of.CLUSTER, "resync_copied_bytes", "resyncCopiedBytes", "Bytes copied by the current resync; 0 if none is running"),
     /** Resync size. */
-    RESYNC_SIZE(Of.CLUSTER, "resync_size_bytes", "resyncTotalBytes", "that it has to copy in all"),
+    RESYNC_SIZE(Of.CLUSTER, "resync_size_bytes", "resyncTotalBytes", "Total bytes that the current resync must copy"),
     /** Rejected traffic. */
     DROPPED_DATAGRAMS(
             Of.CLUSTER,
             "dropped_datagrams_total",
             "droppedDatagrams",
-            "datagrams that were altered, replayed or from no member"),
+            "Datagrams dropped because they were altered, replayed or not from a member"),
     /** Divergence alarm. */
-    DIVERGED(Of.CLUSTER, "diverged", "ownAlarm", "1 while this node keeps committed data that the quorum lacks"),
+    DIVERGED(Of.CLUSTER, "diverged", "ownAlarm", "1 while this node holds committed data that the quorum lacks"),
     /** Health of a member. */
     MEMBER_HEALTHY(Of.MEMBER, "healthy", "healthy", "1 while the `member` is leader or follower"),
-    /** Its lag. */
+    /** Replication lag. */
     MEMBER_LAG(
             Of.MEMBER,
             "lag_bytes",
             "behind",
-            "by which its commit position is behind the leader's; 0 without a leader"),
-    /** Its silence. */
-    MEMBER_SILENCE(Of.MEMBER, "silence_seconds", "silentMs", "since its last response to this node"),
-    /** Its encryption. */
-    MEMBER_ENCRYPTED(Of.MEMBER, "encrypted", "encrypted", "1 if the traffic with it is encrypted");
+            "Replication lag of the member's commit position behind the leader's; 0 without a leader"),
+    /** Time since the last response. */
+    MEMBER_SILENCE(Of.MEMBER, "silence_seconds", "silentMs", "Time since the member last responded to this node"),
+    /** Encryption. */
+    MEMBER_ENCRYPTED(Of.MEMBER, "encrypted", "encrypted", "1 if traffic with the member is encrypted");
 
-    /** What a metric is of. */
+    /** The scope of a metric, which determines its prefix and label. */
     public enum Of {
-        /** One of each queue and topic, with the label {@code destination}. */
+        /** One series per queue and topic, with the label {@code destination}. */
         DESTINATION("epona_destination_"),
-        /** One. */
+        /** One series per broker. */
         BROKER("epona_"),
-        /** One on each node of a cluster. */
+        /** One series per cluster node. */
         CLUSTER("epona_cluster_"),
-        /** One for each role that a node can have, with the label {@code role}. */
+        /** One series per possible role of a node, with the label {@code role}. */
         ROLE("epona_cluster_"),
-        /** One for each member, with the label {@code member}. */
+        /** One series per member, with the label {@code member}. */
         MEMBER("epona_cluster_member_");
 
         private final String prefix;
@@ -242,7 +242,7 @@ public enum Metric {
         }
     }
 
-    /** What the names of counters end with. */
+    /** The name suffix of counters. */
     public static final String COUNTER_SUFFIX = "_total";
 
     private static final int MS_PER_SECOND = 1_000;
@@ -276,7 +276,7 @@ public enum Metric {
         return name.endsWith(COUNTER_SUFFIX);
     }
 
-    /** The value that a report's row has for it, in the unit of the metric. */
+    /** Returns the metric's value from a report row, converted to the metric's unit. */
     double in(Map<String, Object> row) {
         Object value = row.get(column);
         if (value instanceof Boolean flag) {
@@ -288,7 +288,7 @@ public enum Metric {
         return name.endsWith("_seconds") ? number / MS_PER_SECOND : number;
     }
 
-    /** The row of the manual's table. */
+    /** Returns the metric's row for the table in the manual. */
     public String row() {
         return "| `" + name + "` | " + meaning + " |";
     }

@@ -28,12 +28,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Puts what a broker tells of itself into the form of Prometheus. */
+/** Converts a broker's reports to Prometheus metric snapshots. */
 public final class Metrics {
-    /** The histogram of the times that syncs took. */
+    /** The histogram of journal sync latency. */
     public static final String SYNC_SECONDS = "epona_sync_seconds";
 
-    /** The histograms of the times that messages took from one stage to the next. */
+    /** The histograms of message latency between stages. */
     public static final String STAGE_SECONDS = "epona_message_stage_seconds";
 
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -41,9 +41,9 @@ public final class Metrics {
     private Metrics() {}
 
     /**
-     * Asks a broker that runs in this JVM; blocks.
+     * Collects the metrics of a broker in this JVM. Blocks.
      *
-     * @param limit how many destinations have metrics of their own
+     * @param limit the maximum number of destinations with their own series
      */
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerView view = BrokerView.of(admin);
@@ -61,7 +61,7 @@ public final class Metrics {
         }
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
-                .help("how long it took to write to the journal and sync it")
+                .help("Time to write to the journal and fsync it")
                 .dataPoint(times(BrokerView.rows(admin, "syncs", ""), number(broker, "syncNs"), Labels.EMPTY))
                 .build());
         snapshots.add(stages(BrokerView.rows(admin, "stages", "")));
@@ -119,8 +119,8 @@ public final class Metrics {
     }
 
     /**
-     * The fullest destinations, and the busiest since the broker's start, half and half: so they change seldom, and Prometheus
-     * need not keep series of all.
+     * Selects half of the destinations by depth, and half by traffic since startup. This set rarely changes, which
+     * limits the number of series that Prometheus stores.
      */
     static List<Map<String, Object>> first(List<Map<String, Object>> destinations, int limit) {
         if (destinations.size() <= limit) {
@@ -169,7 +169,7 @@ public final class Metrics {
     private static MetricSnapshot stages(List<Map<String, Object>> rows) {
         HistogramSnapshot.Builder histogram = HistogramSnapshot.builder()
                 .name(STAGE_SECONDS)
-                .help("how long messages took from one stage to the next");
+                .help("Time that messages take from one stage to the next");
         Map<Object, List<Map<String, Object>>> byStage = new LinkedHashMap<>();
         rows.forEach(row -> byStage.computeIfAbsent(row.get("stage"), key -> new ArrayList<>())
                 .add(row));

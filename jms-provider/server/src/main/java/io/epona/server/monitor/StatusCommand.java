@@ -22,18 +22,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Tells how a broker does. */
+/** {@code epona status}: shows a broker's status and findings. */
 @Command(
         name = "status",
         sortOptions = false,
-        description = "Tells how a broker does, and what needs attention.",
+        description = "Show a broker's status, and any problems that need attention.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:it serves, and nothing needs attention",
-            "1:it does not answer",
-            "2:command line not understood",
-            "4:it serves, and something needs attention"
+            "0:running, no problems found",
+            "1:the broker does not respond",
+            "2:usage error",
+            "4:running, with problems that need attention"
         })
 public final class StatusCommand implements Callable<Integer>, Verbose {
     private static final Set<String> TIMES = Set.of("startedMs", "nowMs", "lastScrubMs");
@@ -49,7 +49,7 @@ public final class StatusCommand implements Callable<Integer>, Verbose {
         return options.isVerbose();
     }
 
-    /** Points in time are for people; JSON has their numbers. */
+    /** Formats timestamps for the table; JSON output keeps the numbers. */
     private static Object shown(String name, Object value) {
         return TIMES.contains(name) && value instanceof Long ms && ms != 0 ? Instant.ofEpochMilli(ms) : value;
     }

@@ -1,5 +1,5 @@
 /**
- * How a broker does: what it tells of itself, and what of that needs attention. Begin with
- * {@link io.epona.server.monitor.BrokerView}.
+ * Broker monitoring: status, Prometheus metrics and health findings. Entry type: {@link
+ * io.epona.server.monitor.BrokerView}.
  */
 package io.epona.server.monitor;

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "schedules",
         sortOptions = false,
-        description = "Has a broker send messages at certain times, again and again.",
+        description = "Manage cron schedules, on which the broker sends recurring messages.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {SchedulesCreateCommand.class, SchedulesListCommand.class, SchedulesDeleteCommand.class})
@@ -20,6 +20,6 @@ public final class SchedulesCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? one of create, list, delete");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: create, list, delete");
     }
 }

@@ -22,12 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         sortOptions = false,
-        description = "Has the broker send a text message whenever a cron line says so, once for each such time.",
+        description = "Create a schedule that sends one text message each time a cron expression fires.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:created", "1:failed, or it exists", "2:command line not understood"})
+        exitCodeList = {"0:created", "1:failed, or the schedule already exists", "2:usage error"})
 final class SchedulesCreateCommand implements Callable<Integer>, Verbose {
-    @Parameters(index = "0", paramLabel = "NAME", description = "of the schedule")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Schedule name.")
     private String name;
 
     @Parameters(index = "1", paramLabel = "DESTINATION", description = "queue://name or topic://name")
@@ -37,22 +37,22 @@ final class SchedulesCreateCommand implements Callable<Integer>, Verbose {
             names = "--cron",
             paramLabel = "LINE",
             required = true,
-            description = "Minute, hour, day of the month, month, day of the week: '0 3 * * *' is each day at three.")
+            description = "Cron expression: minute, hour, day of month, month, day of week. '0 3 * * *' is daily at 03:00.")
     private String cron;
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description = "The time zone, such as Europe/Berlin (default: that of this machine).")
+            description = "Time zone, such as Europe/Berlin (default: the local one).")
     private String zone;
 
-    @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "The text of the message.")
+    @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "Message body.")
     private String body;
 
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "A property of the message; may be repeated.")
+            description = "Message property; may be repeated.")
     private Map<String, String> properties = Map.of();
 
     @Mixin

@@ -13,16 +13,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Ends a schedule. */
+/** Deletes a schedule. */
 @Command(
         name = "delete",
         sortOptions = false,
-        description = "Ends a schedule. The messages that it has sent stay.",
+        description = "Delete a schedule. Messages that it has already sent are kept.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:deleted", "1:failed, or there is none", "2:command line not understood"})
+        exitCodeList = {"0:deleted", "1:failed, or no such schedule", "2:usage error"})
 final class SchedulesDeleteCommand implements Callable<Integer>, Verbose {
-    @Parameters(paramLabel = "NAME", description = "of the schedule")
+    @Parameters(paramLabel = "NAME", description = "Schedule name.")
     private String name;
 
     @Mixin

@@ -17,10 +17,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         sortOptions = false,
-        description = "Lists the schedules of a broker, and when each is due next.",
+        description = "List schedules and their next fire times.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class SchedulesListCommand implements Callable<Integer>, Verbose {
     private static final String[] HEADINGS = {"NAME", "CRON", "ZONE", "DESTINATION", "NEXT"};
 

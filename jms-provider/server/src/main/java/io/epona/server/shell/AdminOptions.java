@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What all commands for administrators take. */
+/** The options common to all administrative commands. */
 public final class AdminOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -18,7 +18,7 @@ public final class AdminOptions {
     @Mixin
     private BrokerAddress broker;
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     @Mixin
@@ -41,7 +41,7 @@ public final class AdminOptions {
         return broker;
     }
 
-    /** Applies the options about logging, before anything else. */
+    /** Applies the logging options. Call this first. */
     public void begin() {
         log.apply(LogLevel.WARN);
     }
@@ -51,7 +51,7 @@ public final class AdminOptions {
         return connect(broker.password());
     }
 
-    /** Likewise, for a command that connects repeatedly and must ask for the password only once. */
+    /** Connects with a given password, for a command that connects repeatedly and must prompt only once. */
     public EponaAdmin connect(String password) throws CommandException, JMSException {
         try {
             return EponaAdmin.connect(broker.url(), broker.user(), password);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Which broker a command works with, and as whom. */
+/** The options that select a broker and the credentials for it. */
 public final class BrokerAddress {
     /** The environment variable for the password. */
     static final String PASSWORD_VARIABLE = "EPONA_PASSWORD";
@@ -15,34 +15,34 @@ public final class BrokerAddress {
             names = "--url",
             paramLabel = "URL",
             defaultValue = EponaUri.DEFAULT,
-            description = "The broker (default: ${DEFAULT-VALUE}).")
+            description = "Broker URL (default: ${DEFAULT-VALUE}).")
     private String url;
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
             description = {
-                "The user. The password comes from --password-file, else from the environment variable EPONA_PASSWORD,",
-                "else it is asked for."
+                "User name.",
+                "The password is read from --password-file, the environment variable EPONA_PASSWORD, or a prompt."
             })
     private String user;
 
     @Option(
             names = "--password-file",
             paramLabel = "FILE",
-            description = "The file whose first line is the user's password.")
+            description = "Read the password from the first line of this file.")
     private Path passwordFile;
 
     public String url() {
         return url;
     }
 
-    /** Null for none. */
+    /** Returns null if no user was given. */
     public String user() {
         return user;
     }
 
-    /** Null without a user. */
+    /** Returns null if no user was given. May prompt for the password. */
     public String password() throws CommandException, IOException {
         if (user == null) {
             return null;
@@ -54,9 +54,9 @@ public final class BrokerAddress {
         } else if (variable != null) {
             return variable;
         } else if (console != null) {
-            return Passwords.ofConsole(console, "Password of " + user);
+            return Passwords.ofConsole(console, "Password for " + user);
         }
         throw new CommandException(
-                ExitCode.USAGE, "a user needs a password: give --password-file or set " + PASSWORD_VARIABLE, null);
+                ExitCode.USAGE, "password is required: use --password-file or set " + PASSWORD_VARIABLE, null);
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.server.shell;
 
-/** A command cannot do what it was asked; the message is for its user, and nothing more needs to be said. */
+/** Fails a command with an exit code and a self-contained message for the user. */
 public final class CommandException extends Exception {
     private static final long serialVersionUID = 1L;
 

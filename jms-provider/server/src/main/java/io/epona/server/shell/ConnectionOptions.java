@@ -7,7 +7,7 @@ import java.io.IOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Which broker, and which destination there. */
+/** The options that select a broker and a destination. */
 public final class ConnectionOptions {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
@@ -15,7 +15,7 @@ public final class ConnectionOptions {
     @Mixin
     private BrokerAddress broker;
 
-    /** @throws CommandException if the destination does not have the form of one */
+    /** @throws CommandException if the destination is malformed */
     public String destination() throws CommandException {
         if (!Destinations.isValid(destination)) {
             throw new CommandException(

@@ -12,11 +12,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says in one line on standard error why a command did not do what it was asked. */
+/** Reports a command's failure as one line on standard error. */
 public final class ErrorLine {
     private ErrorLine() {}
 
-    /** The command line was not understood. */
+    /** Reports a usage error. */
     public static int onUsage(ParameterException e, String[] arguments) {
         CommandLine command = e.getCommandLine();
         String name = command.getCommandSpec().qualifiedName();
@@ -24,7 +24,7 @@ public final class ErrorLine {
         return ExitCode.USAGE;
     }
 
-    /** The command failed; its stack trace is for those who ask for it. */
+    /** Reports a failure, with its stack trace if {@code --verbose} was given. */
     public static int onFailure(Exception e, CommandLine command, ParseResult parsed) {
         int exitCode = onFailure(e, command.getErr());
         if (command.getCommand() instanceof Verbose verbose && verbose.isVerbose()) {
@@ -33,27 +33,27 @@ public final class ErrorLine {
         return exitCode;
     }
 
-    /** Says why, and returns the exit code that goes with it. */
+    /** Prints the failure, and returns its exit code. */
     public static int onFailure(Exception e, PrintWriter err) {
         err.println("epona: " + cause(e));
         return e instanceof CommandException known ? known.exitCode() : ExitCode.FAILED;
     }
 
-    /** What went wrong, in one line. */
+    /** Returns the exception's message as one line. */
     public static String cause(Throwable e) {
         if (e instanceof NoSuchFileException missing && missing.getFile().endsWith(".epj")) {
-            // A broker that runs drops its oldest segments.
-            return "segment has gone since the tool listed the directory, run the tool again: file="
+            // A running broker deletes its oldest segments.
+            return "segment was deleted while the command was running, run it again: file="
                     + missing.getFile();
         }
         String message = e.getMessage();
         String line = message == null ? e.getClass().getSimpleName() : message.replaceAll("\\s*\\R\\s*", " ");
-        // The messages of files' exceptions are often nothing but the file's name.
+        // The message of a file system exception is often just the file name.
         boolean isBare = e instanceof FileSystemException && !line.contains(": ");
         return isBare ? e.getClass().getSimpleName() + ": " + line : line;
     }
 
-    /** What went wrong, and what that came from in the first place, in one line. */
+    /** Returns the messages of the exception and of its root cause as one line. */
     public static String rootCause(Throwable e) {
         Throwable root = e;
         while (root.getCause() != null) {

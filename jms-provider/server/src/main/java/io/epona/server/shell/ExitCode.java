@@ -1,17 +1,17 @@
 package io.epona.server.shell;
 
-/** What a command's exit code says. */
+/** The exit codes of {@code epona}. */
 public final class ExitCode {
-    /** The command did what it was asked. */
+    /** The command succeeded. */
     public static final int OK = 0;
-    /** It could not, or not in full; standard error says why. */
+    /** The command failed, in whole or in part; standard error has the reason. */
     public static final int FAILED = 1;
-    /** The command line was not understood. */
+    /** The command line is invalid. */
     public static final int USAGE = 2;
-    /** The broker refused to start: its settings, directory or address have to be put right first. */
+    /** The broker could not start because of its configuration, data directory or address. */
     public static final int START_REFUSED = 3;
 
-    /** The command did what can be done, and that is not all. */
+    /** The command ran, but its result is incomplete or needs attention. */
     public static final int INCOMPLETE = 4;
 
     private ExitCode() {}

@@ -1,6 +1,6 @@
 package io.epona.server.shell;
 
-/** What a command still does when ctrl-c or SIGTERM ends it before its time. */
+/** A removable shutdown hook that runs when Ctrl-C or SIGTERM interrupts a command. */
 public final class Interruption {
     private final Thread hook;
 
@@ -8,7 +8,7 @@ public final class Interruption {
         this.hook = hook;
     }
 
-    /** Arms the action until {@link #disarm}. It runs on a thread of its own, at most once. */
+    /** Registers the action until {@link #disarm}. It runs at most once, on its own thread. */
     public static Interruption arm(Runnable action) {
         Thread hook = new Thread(action, "epona-interruption");
         Runtime.getRuntime().addShutdownHook(hook);
@@ -19,7 +19,7 @@ public final class Interruption {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is going down: the action has started, or ended, and nothing is left to disarm.
+            // The JVM is already shutting down, so the action has started and cannot be removed.
         }
     }
 }

@@ -4,15 +4,15 @@ import io.epona.server.LogConfigurator;
 import io.epona.server.LogConfigurator.LogLevel;
 import picocli.CommandLine.Option;
 
-/** The options about what a command says of itself. */
+/** The options that control logging and stack traces. */
 public final class LogOptions {
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
-            description = "Logs to standard error: ${COMPLETION-CANDIDATES}.")
+            description = "Level of the log on standard error: ${COMPLETION-CANDIDATES}.")
     private LogLevel level;
 
-    @Option(names = "--verbose", description = "Shows the stack trace of a failure.")
+    @Option(names = "--verbose", description = "Print a stack trace on failure.")
     private boolean isVerbose;
 
     public boolean isVerbose() {

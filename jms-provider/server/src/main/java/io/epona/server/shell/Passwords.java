@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 
-/** Where commands take passwords from: never from their arguments, which every user of the machine can read. */
+/**
+ * Reads passwords from a file, standard input or the terminal. They are never arguments, which every user of the
+ * machine can read.
+ */
 public final class Passwords {
     private Passwords() {}
 
@@ -19,15 +22,15 @@ public final class Passwords {
 
     /** The first line of standard input. */
     public static String ofInput(InputStream input) throws CommandException, IOException {
-        // What others may read from it is not to be closed.
+        // Not closed, because the caller owns standard input.
         TextLines lines = new TextLines(input, "from=standardInput");
         return require(lines.next(), "no password on standard input");
     }
 
-    /** What is typed, which the terminal does not show. */
+    /** Prompts for a password without echoing it. */
     public static String ofConsole(Console console, String prompt) throws CommandException {
         char[] typed = console.readPassword("%s: ", prompt);
-        return require(typed == null ? null : new String(typed), "no password was typed");
+        return require(typed == null ? null : new String(typed), "no password entered");
     }
 
     private static String require(String password, String problem) throws CommandException {

@@ -12,8 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts messages; shows the count on standard error each second, and at the end the rate. A command that takes less
- * than a second shows the end alone. Thread-safe.
+ * Counts messages, and prints the count on standard error every second, and the total and rate at the end. Thread-safe.
  */
 public final class Progress {
     private static final String CLEAR_LINE = "\r\u001b[K";
@@ -27,13 +26,13 @@ public final class Progress {
     private volatile long startNs = System.nanoTime();
     private volatile long lastNs = startNs;
 
-    /** @param verb what is done to messages: {@code sent} */
+    /** @param verb the first word of each line, such as {@code sent} */
     public Progress(PrintWriter err, String verb) {
         this.err = err;
         this.verb = verb;
     }
 
-    /** Starts the clock: what came before, such as connecting, does not count. */
+    /** Starts the clock, so that setup time such as connecting is excluded from the rate. */
     public void start() {
         startNs = System.nanoTime();
         lastNs = startNs;
@@ -53,7 +52,7 @@ public final class Progress {
     public void finish() {
         if (isFinished.compareAndSet(false, true)) {
             ticker.shutdownNow();
-            // A wait for messages that did not come does not count either.
+            // The idle time after the last message is excluded from the rate.
             err.println((isTerminal ? CLEAR_LINE : "") + line(lastNs));
             err.flush();
         }
@@ -77,7 +76,10 @@ public final class Progress {
                 Locale.ROOT, "%s %,d messages in %.2f s, %,.0f/s", verb, messages, seconds, messages / seconds);
     }
 
-    /** Java tells about standard input and output only. Where this cannot tell, each second gets a line of its own. */
+    /**
+     * Whether standard error is a terminal, which Java has no API for. If this is unknown, each update gets its own
+     * line.
+     */
     private static boolean isTerminal() {
         try {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();

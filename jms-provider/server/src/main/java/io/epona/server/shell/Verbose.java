@@ -1,6 +1,6 @@
 package io.epona.server.shell;
 
-/** A command that can be asked for the stack trace of its failure. */
+/** A command that supports {@code --verbose}, which prints the stack trace of a failure. */
 public interface Verbose {
     boolean isVerbose();
 }

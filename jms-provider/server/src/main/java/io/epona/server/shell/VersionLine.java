@@ -3,7 +3,7 @@ package io.epona.server.shell;
 import io.epona.server.Version;
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code --version} prints. */
+/** Provides the output of {@code --version}. */
 public final class VersionLine implements IVersionProvider {
     @Override
     public String[] getVersion() {

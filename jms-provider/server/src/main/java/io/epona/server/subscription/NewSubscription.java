@@ -8,15 +8,15 @@ import jakarta.jms.Session;
 import jakarta.jms.Topic;
 
 /**
- * A durable subscription that is made before its application comes.
+ * A durable subscription that an administrator creates before its application connects.
  *
- * @param clientId empty for one that any client may use, which is always shared
- * @param from the point where it begins
+ * @param clientId empty for a subscription without a client ID, which is always shared
+ * @param from the start position
  * @param selector empty for all messages
  */
 public record NewSubscription(
         String topic, String name, String clientId, boolean isShared, String from, String selector) {
-    /** Whether there is one already. */
+    /** Whether the subscription already exists. */
     public boolean exists(EponaAdmin admin) throws JMSException {
         return admin.topic(topic) != null
                 && admin.subscriptions(topic).stream()
@@ -24,7 +24,7 @@ public record NewSubscription(
                                 each.name().equals(name) && each.clientId().equals(clientId));
     }
 
-    /** Makes it; the connection is new. */
+    /** Creates the subscription. The connection must be unused, so that its client ID can be set. */
     public void create(Connection connection) throws JMSException {
         if (!clientId.isEmpty()) {
             connection.setClientID(clientId);

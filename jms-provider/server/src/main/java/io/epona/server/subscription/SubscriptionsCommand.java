@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "subscriptions",
         sortOptions = false,
-        description = "Creates durable subscriptions to topics, and has them begin elsewhere in the past.",
+        description = "Create durable subscriptions, and move them to another position in their topic's history.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {SubscriptionsCreateCommand.class, SubscriptionsSeekCommand.class})
@@ -20,6 +20,6 @@ public final class SubscriptionsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? one of create, seek");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: create, seek");
     }
 }

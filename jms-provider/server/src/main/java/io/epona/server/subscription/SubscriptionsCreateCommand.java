@@ -16,19 +16,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates a durable subscription before its application comes. */
+/** Creates a durable subscription before its application connects. */
 @Command(
         name = "create",
         sortOptions = false,
         description = {
-            "Creates a durable subscription to a topic, for an application that comes later.",
-            "It is a shared one without a client id, unless --client-id is given."
+            "Create a durable subscription to a topic before its application connects.",
+            "Without --client-id, the subscription is shared and has no client ID."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:created", "1:failed, or it exists", "2:command line not understood"})
+        exitCodeList = {"0:created", "1:failed, or the subscription already exists", "2:usage error"})
 final class SubscriptionsCreateCommand implements Callable<Integer>, Verbose {
-    @Parameters(index = "0", paramLabel = "NAME", description = "of the subscription")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Subscription name.")
     private String name;
 
     @Parameters(index = "1", paramLabel = "TOPIC", description = "topic://name")
@@ -39,8 +39,8 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, Verbose {
             paramLabel = "POINT",
             defaultValue = "end",
             description = {
-                "Where it begins: start, end, 2026-12-19T10:00:00Z, -2h for two hours ago (s, m, h, d),",
-                "or the id of a message (default: ${DEFAULT-VALUE})."
+                "Start position: start, end, 2026-12-19T10:00:00Z, -2h for two hours ago (units: s, m, h, d),",
+                "or a message ID (default: ${DEFAULT-VALUE})."
             })
     private String from;
 
@@ -48,17 +48,17 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, Verbose {
             names = "--client-id",
             paramLabel = "ID",
             defaultValue = "",
-            description = "The client id of the connections that will use it.")
+            description = "Client ID of the connections that will use the subscription.")
     private String clientId;
 
-    @Option(names = "--shared", description = "With --client-id: it may have several consumers at a time.")
+    @Option(names = "--shared", description = "With --client-id: allow several concurrent consumers.")
     private boolean isShared;
 
     @Option(
             names = "--selector",
             paramLabel = "SELECTOR",
             defaultValue = "",
-            description = "It gets what the message selector selects (default: all).")
+            description = "JMS message selector (default: all messages).")
     private String selector;
 
     @Mixin
@@ -82,7 +82,7 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, Verbose {
             if (subscription.exists(admin)) {
                 throw new CommandException(
                         ExitCode.FAILED,
-                        "subscription exists, have it begin elsewhere by 'epona subscriptions seek': subscription="
+                        "subscription exists, use 'epona subscriptions seek' to move it: subscription="
                                 + name,
                         null);
             }

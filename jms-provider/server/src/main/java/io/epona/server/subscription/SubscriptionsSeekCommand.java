@@ -15,19 +15,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Has a durable subscription begin elsewhere. */
+/** Moves a durable subscription to another position in its topic's history. */
 @Command(
         name = "seek",
         sortOptions = false,
         description = {
-            "Moves a durable subscription to a point in its topic's history. Backwards, consumed messages come again and",
-            "none is removed; forwards, those before the point are removed. Its consumers must be closed."
+            "Move a durable subscription to a position in its topic's history. Its consumers must be closed.",
+            "Seeking backwards replays consumed messages and removes none; seeking forwards removes the skipped ones."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed, or it has consumers", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed, or the subscription has consumers", "2:usage error"})
 final class SubscriptionsSeekCommand implements Callable<Integer>, Verbose {
-    @Parameters(paramLabel = "NAME", description = "of the subscription")
+    @Parameters(paramLabel = "NAME", description = "Subscription name.")
     private String name;
 
     @Option(
@@ -35,8 +35,8 @@ final class SubscriptionsSeekCommand implements Callable<Integer>, Verbose {
             paramLabel = "POINT",
             required = true,
             description = {
-                "Where it begins: start, end, 2026-12-19T10:00:00Z, -2h for two hours ago (s, m, h, d),",
-                "or the id of a message."
+                "New position: start, end, 2026-12-19T10:00:00Z, -2h for two hours ago (units: s, m, h, d),",
+                "or a message ID."
             })
     private String to;
 
@@ -44,7 +44,7 @@ final class SubscriptionsSeekCommand implements Callable<Integer>, Verbose {
             names = "--client-id",
             paramLabel = "ID",
             defaultValue = "",
-            description = "Its client id, needed only if several have a subscription of this name.")
+            description = "Client ID; needed only if the subscription name is ambiguous.")
     private String clientId;
 
     @Mixin

@@ -4,14 +4,16 @@ import io.epona.protocol.text.PastTime;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Reads times to come as people write them: {@code 2026-12-19T10:00:00Z}, {@code +2h} for in two hours, {@code now}. */
+/**
+ * Parses a due time: a timestamp such as {@code 2026-12-19T10:00:00Z}, an offset such as {@code +2h}, or {@code now}.
+ */
 public final class DueTime {
     private DueTime() {}
 
     /**
-     * The time, null for now.
+     * Returns the parsed time, or null for {@code now}.
      *
-     * @throws IllegalArgumentException if it is no time to come, saying what one looks like
+     * @throws IllegalArgumentException if the text is malformed or not in the future
      */
     public static Instant parse(String text, Instant now) {
         if (text.equals("now")) {
@@ -19,7 +21,7 @@ public final class DueTime {
         }
         Instant time;
         try {
-            // What will be so long from now is as far away as what was so long ago.
+            // Reuse the parser for negative offsets, and mirror its result.
             time = text.startsWith("+")
                     ? now.plus(Duration.between(PastTime.parse("-" + text.substring(1), now), now))
                     : PastTime.parse(text, now);

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Names and values as key=value pairs on one line, for people and grep. */
+/** Formats fields as key=value pairs on one line. */
 public final class FieldText {
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\p{Alnum}._:/@+-]+");
 
     private FieldText() {}
 
-    /** Fields of fields follow one another as if they were one list. */
+    /** Nested maps are flattened. */
     public static String of(Map<?, ?> fields) {
         return fields.entrySet().stream()
                 .map(field -> field.getValue() instanceof Map<?, ?> inner

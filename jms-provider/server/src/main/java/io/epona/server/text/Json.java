@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Values as JSON, on one line. */
+/** Writes values as single-line JSON. */
 public final class Json {
     private static final int FIRST_PRINTABLE_BEHIND_ASCII = 0xa0;
     private static final List<String> ESCAPES = IntStream.range(0, FIRST_PRINTABLE_BEHIND_ASCII)
@@ -15,12 +15,12 @@ public final class Json {
 
     private Json() {}
 
-    /** @param value as {@link #write} takes it */
+    /** @param value of a type that {@link #write} accepts */
     public static String of(Object value) {
         return StreamedText.join(out -> write(value, out));
     }
 
-    /** Text in quotes. Control characters are escaped, those that some terminals obey included. */
+    /** Returns a JSON string. Control characters are escaped, including the C1 range that some terminals interpret. */
     public static String quoted(String text) {
         return of(text);
     }

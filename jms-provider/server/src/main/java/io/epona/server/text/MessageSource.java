@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 
-/** Where the bodies of messages come from. Confined to one thread. */
+/** Supplies message bodies from a file, from standard input or from a generator. Confined to one thread. */
 public interface MessageSource extends AutoCloseable {
     /**
-     * The next body.
+     * Returns the next body.
      *
      * @return null after the last one
-     * @throws IOException if the input cannot be read, or is in an old code page
+     * @throws IOException if the input cannot be read, or is in a legacy encoding
      */
     String next() throws IOException;
 
@@ -42,7 +42,7 @@ public interface MessageSource extends AutoCloseable {
         };
     }
 
-    /** So many texts of this length, each beginning with its number. */
+    /** Generates {@code count} bodies of the given length, each starting with its sequence number. */
     static MessageSource generated(long count, int length) {
         String filling = "x".repeat(length);
         return new MessageSource() {

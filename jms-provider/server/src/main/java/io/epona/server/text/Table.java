@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of text in columns, for people: the first column to the left, numbers to the right. */
+/** A text table with aligned columns: the first is left-aligned, and the others are right-aligned. */
 public final class Table {
     private static final String GAP = "  ";
 
@@ -18,11 +18,11 @@ public final class Table {
         add((Object[]) headings);
     }
 
-    /** As many values as there are headings. */
+    /** Adds a row, which must have one value per heading. */
     public void add(Object... values) {
         String[] row = new String[values.length];
         for (int i = 0; i < values.length; i++) {
-            // What is in a name must not reach the terminal as a command to it.
+            // Replace control characters, so that a name cannot inject terminal escape sequences.
             row[i] = values[i].toString().replaceAll("\\p{Cntrl}", "?");
             widths[i] = Math.max(widths[i], row[i].length());
         }
@@ -43,7 +43,7 @@ public final class Table {
         rows.clear();
     }
 
-    /** The heading first. */
+    /** Returns the lines, starting with the header. */
     public List<String> lines() {
         return rows.stream().map(this::line).toList();
     }

@@ -1,4 +1,2 @@
-/**
- * What commands read and write: lines of messages, JSON, tables, and fields in a line.
- */
+/** Text input and output for commands: message bodies, JSON, tables and key=value lines. */
 package io.epona.server.text;

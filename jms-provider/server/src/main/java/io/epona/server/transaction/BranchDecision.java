@@ -13,18 +13,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What the commands have in common that decide about one branch. */
+/** The options and logic shared by the commands that resolve one XA branch. */
 final class BranchDecision {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "XID", description = "The id of the branch, as list prints it.")
+    @Parameters(paramLabel = "XID", description = "XID of the branch, as shown by epona tx list.")
     private String xid;
 
     @Mixin
     private BranchTool tool;
 
-    @Option(names = "--json", description = "Prints the result as a JSON object.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean isJson;
 
     @Mixin
@@ -34,7 +34,7 @@ final class BranchDecision {
         return log.isVerbose();
     }
 
-    /** Has the broker do it, and prints how the branch ended. */
+    /** Sends the decision to the broker, and prints the outcome. */
     int make(BranchVerb verb, String result) throws CommandException, JMSException, IOException {
         log.apply(LogLevel.WARN);
         tool.decide(verb, xid);

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAException;
 
-/** Lists the branches of distributed transactions that a broker knows, and decides them. Any thread; blocks. */
+/** Lists and resolves a broker's XA branches, on a new connection for each call. Thread-safe; blocks. */
 public record BranchDesk(Way way) {
-    /** To a broker as a user, null for none. */
+    /** Creates a client for a broker; a null user means anonymous access. */
     public static BranchDesk of(EponaUri uri, String user, String password) throws JMSException {
         return new BranchDesk(new Way(uri, Credentials.of(user, password)));
     }
 
     private ClientLink connect() throws JMSException {
         ClientLink link = ClientLink.connect(way, failure -> {
-            // What is asked next hears of it.
+            // The next request reports the failure.
         });
         boolean isIntroduced = false;
         try {
@@ -36,7 +36,7 @@ public record BranchDesk(Way way) {
         return link;
     }
 
-    /** All branches, prepared or not, and how operators ended others. */
+    /** Returns all active and prepared branches, and the heuristic outcomes that operators have decided. */
     public List<ListedBranch> list() throws JMSException {
         ClientLink link = connect();
         try {
@@ -46,7 +46,7 @@ public record BranchDesk(Way way) {
         }
     }
 
-    /** @throws XAException if the branch was not ended, saying why */
+    /** @throws XAException if the broker did not complete the branch */
     public void decide(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
         ClientLink link = connect();
         try {
@@ -56,7 +56,7 @@ public record BranchDesk(Way way) {
         }
     }
 
-    /** For JSON. */
+    /** Returns the fields for JSON output. */
     public static Map<String, Object> fields(ListedBranch branch) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("xid", branch.xid().toString());

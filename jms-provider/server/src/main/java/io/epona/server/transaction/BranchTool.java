@@ -18,7 +18,7 @@ import java.util.Map;
 import javax.transaction.xa.XAException;
 import picocli.CommandLine.Mixin;
 
-/** Asks a broker about branches of distributed transactions, and decides them. */
+/** Runs XA administration requests for the {@code tx} commands, against the broker that their options select. */
 final class BranchTool {
     @Mixin
     private BrokerAddress broker;
@@ -47,7 +47,7 @@ final class BranchTool {
             desk().decide(verb, parsed);
         } catch (XAException e) {
             throw new CommandException(
-                    ExitCode.FAILED, "transaction was not ended: xid=" + parsed + " reason=" + e.getMessage(), e);
+                    ExitCode.FAILED, "transaction was not completed: xid=" + parsed + " reason=" + e.getMessage(), e);
         }
     }
 

@@ -6,11 +6,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The tools for distributed transactions. */
+/** {@code epona tx}: administers XA transactions. */
 @Command(
         name = "tx",
         sortOptions = false,
-        description = "Shows the distributed transactions of a broker, and decides those that are in doubt.",
+        description = "List XA transactions, and resolve in-doubt ones manually.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
         subcommands = {TxListCommand.class, TxCommitCommand.class, TxRollbackCommand.class, TxForgetCommand.class})
@@ -20,6 +20,6 @@ public final class TxCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? one of list, commit, rollback, forget");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: list, commit, rollback, forget");
     }
 }

@@ -10,14 +10,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Commits a prepared branch over the head of its transaction manager. */
+/** Heuristically commits a prepared XA branch. */
 @Command(
         name = "commit",
         sortOptions = false,
         description = {
-            "Commits a branch that is prepared.",
-            "The transaction manager is told when it asks. If it decides otherwise, the transaction is torn apart:",
-            "use this only when the transaction manager will not come back."
+            "Heuristically commit a prepared XA branch.",
+            "The transaction manager learns the outcome when it asks. If it decided to roll back, atomicity is lost.",
+            "Use this only if the transaction manager is permanently unavailable."
         },
         versionProvider = VersionLine.class)
 final class TxCommitCommand implements Callable<Integer>, Verbose {

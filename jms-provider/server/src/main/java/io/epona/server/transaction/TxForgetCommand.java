@@ -10,14 +10,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Drops what an operator decided, when nobody will ask for it any more. */
+/** Forgets the heuristic outcome of an XA branch. */
 @Command(
         name = "forget",
         sortOptions = false,
         description = {
-            "Forgets how a branch ended that an operator committed or rolled back.",
-            "The transaction manager does so itself once it knows. If it asks later it hears that there is no such branch:",
-            "use this only when the transaction manager will not come back."
+            "Forget the heuristic outcome of an XA branch that an operator committed or rolled back.",
+            "The transaction manager normally does this itself. Afterwards, the broker reports the branch as unknown.",
+            "Use this only if the transaction manager is permanently unavailable."
         },
         versionProvider = VersionLine.class)
 final class TxForgetCommand implements Callable<Integer>, Verbose {

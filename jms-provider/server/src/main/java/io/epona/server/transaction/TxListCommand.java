@@ -20,14 +20,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints the branches that a broker knows. */
+/** Lists a broker's XA branches. */
 @Command(
         name = "list",
         sortOptions = false,
         description = {
-            "Prints a line for each branch of a distributed transaction: its state, since when, what it sends and"
+            "List XA branches with their state, its timestamp, and the number of messages in their sends and"
                     + " locks,",
-            "its id, and the client id and connection that started it."
+            "followed by the XID, and the client ID and connection that started the branch."
         },
         versionProvider = VersionLine.class)
 final class TxListCommand implements Callable<Integer>, Verbose {
@@ -37,7 +37,7 @@ final class TxListCommand implements Callable<Integer>, Verbose {
     @Mixin
     private BranchTool tool;
 
-    @Option(names = "--json", description = "Prints each as a JSON object on a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     @Mixin

@@ -10,14 +10,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Rolls a branch back over the head of its transaction manager. */
+/** Rolls back an XA branch without its transaction manager. */
 @Command(
         name = "rollback",
         sortOptions = false,
         description = {
-            "Rolls back a branch that is prepared, or one in progress.",
-            "The transaction manager is told when it asks. If it decides otherwise, the transaction is torn apart:",
-            "use this only when the transaction manager will not come back."
+            "Roll back an active XA branch, or heuristically roll back a prepared one.",
+            "The transaction manager learns the outcome when it asks. If it decided to commit, atomicity is lost.",
+            "Use this only if the transaction manager is permanently unavailable."
         },
         versionProvider = VersionLine.class)
 final class TxRollbackCommand implements Callable<Integer>, Verbose {

@@ -1,4 +1,2 @@
-/**
- * {@code epona tx}: branches in doubt, and the decision about them.
- */
+/** {@code epona tx}: lists XA branches, and resolves in-doubt ones. */
 package io.epona.server.transaction;

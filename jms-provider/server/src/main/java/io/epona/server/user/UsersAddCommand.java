@@ -27,20 +27,20 @@ import picocli.CommandLine.Spec;
         name = "add",
         sortOptions = false,
         description = {
-            "Adds a user to the file, which is made if it is not there; a user of the same name is replaced.",
-            "Without --password-file the password is asked for or, without a terminal, read from standard input.",
-            "A broker that runs knows the user a moment later."
+            "Add a user, or replace one with the same name. Creates the users file if it is missing.",
+            "Without --password-file, prompts for the password, or reads standard input if there is no terminal.",
+            "A running broker reloads the file automatically."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the user is in the file", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:user added", "1:failed", "2:usage error"})
 final class UsersAddCommand implements Callable<Integer> {
     private static final int RANDOM_BITS = 256;
 
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "NAME", description = "The user's name, without spaces.")
+    @Parameters(paramLabel = "NAME", description = "User name, without spaces.")
     private String name;
 
     @Mixin
@@ -50,16 +50,16 @@ final class UsersAddCommand implements Callable<Integer> {
             names = "--roles",
             paramLabel = "ROLE",
             split = ",",
-            description = "What the user may do beyond sending and receiving: admin administers the broker.")
+            description = "Comma-separated roles of the user. The role admin may administer the broker.")
     private Set<String> roles = Set.of();
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "The file whose first line is the password.")
+    @Option(names = "--password-file", paramLabel = "FILE", description = "Read the password from the first line of this file.")
     private Path passwordFile;
 
     @Option(
             names = "--certificate-only",
             description =
-                    "The user has no password: a certificate with this name stands for it, see the manual's page TLS.")
+                    "Add a user without a password, who authenticates with a TLS client certificate of this name.")
     private boolean isCertificateOnly;
 
     @Option(
@@ -67,7 +67,7 @@ final class UsersAddCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "" + ScramVerifier.DEFAULT_ITERATIONS,
             description =
-                    "How slow it is to try a password, for a client and for a guesser (default: ${DEFAULT-VALUE}).")
+                    "PBKDF2 iterations; more slow down both logins and password guessing (default: ${DEFAULT-VALUE}).")
     private int iterations;
 
     @Override
@@ -88,16 +88,16 @@ final class UsersAddCommand implements Callable<Integer> {
     private String password() throws CommandException, IOException {
         Console console = System.console();
         if (isCertificateOnly) {
-            // One that nobody knows.
+            // A random password that is never disclosed.
             return new BigInteger(RANDOM_BITS, new SecureRandom()).toString(Character.MAX_RADIX);
         } else if (passwordFile != null) {
             return Passwords.ofFile(passwordFile);
         } else if (console == null) {
             return Passwords.ofInput(StandardStreams.of(spec).in());
         }
-        String password = Passwords.ofConsole(console, "Password of " + name);
-        if (!password.equals(Passwords.ofConsole(console, "Again"))) {
-            throw new CommandException(ExitCode.FAILED, "the passwords differ", null);
+        String password = Passwords.ofConsole(console, "Password for " + name);
+        if (!password.equals(Passwords.ofConsole(console, "Repeat password"))) {
+            throw new CommandException(ExitCode.FAILED, "passwords do not match", null);
         }
         return password;
     }

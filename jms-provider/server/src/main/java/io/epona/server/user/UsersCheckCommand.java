@@ -29,17 +29,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Says whether a user may do something. */
+/** Checks whether a user has a permission. */
 @Command(
         name = "check",
         sortOptions = false,
         description = {
-            "Says whether a user may do something, and which line of the file of rights says so.",
-            "It reads files and asks no broker, so a change can be checked before it is made."
+            "Check whether a user has a permission, and show the deciding line of the permissions file.",
+            "Reads the files without contacting a broker, so you can test a change before applying it."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:yes", "1:no; or failed, as standard error says then", "2:command line not understood"})
+        exitCodeList = {"0:yes", "1:no, or failed with an error on standard error", "2:usage error"})
 final class UsersCheckCommand implements Callable<Integer> {
     private static final Path USERS = Path.of("users.txt");
     private static final Path RIGHTS = Path.of("rights.txt");
@@ -47,34 +47,34 @@ final class UsersCheckCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "User name.")
     private String name;
 
     @Parameters(
             index = "1",
             paramLabel = "RIGHT",
-            description = "What the user wants to do: send, receive, browse, create or administer.")
+            description = "Permission to check: send, receive, browse, create or administer.")
     private String right;
 
     @Parameters(index = "2", paramLabel = "DESTINATION", description = "queue://name, topic://name or broker")
     private String destination;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "The file of users (default: users.txt).")
+    @Option(names = "--file", paramLabel = "FILE", description = "Users file (default: users.txt).")
     private Path usersFile;
 
     @Option(
             names = "--rights",
             paramLabel = "FILE",
-            description = "The file of rights (default: rights.txt, if there is one).")
+            description = "Permissions file (default: rights.txt, if it exists).")
     private Path rightsFile;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Takes both from a broker's configuration, unless they are given here.")
+            description = "Broker configuration file that supplies the defaults of --file and --rights.")
     private Path configFile;
 
-    @Option(names = "--json", description = "Prints JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Override

@@ -6,13 +6,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Changes the file of a broker's users. */
+/** {@code epona users}: manages the users file. */
 @Command(
         name = "users",
         sortOptions = false,
         description = {
-            "Changes the file of a broker's users, which epona run --users reads, also when it changes.",
-            "It holds what checks passwords, not the passwords."
+            "Manage the users file, which epona run --users loads and reloads whenever it changes.",
+            "The file stores password verifiers, not passwords."
         },
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionLine.class,
@@ -24,6 +24,6 @@ public final class UsersCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? one of add, remove, list, check");
+        throw new ParameterException(spec.commandLine(), "missing command, expected one of: add, remove, list, check");
     }
 }

@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Which file of users a command works on. */
+/** The option that selects the users file. */
 final class UsersFileOption {
     @Option(
             names = "--file",
             paramLabel = "FILE",
             defaultValue = "users.txt",
-            description = "The file of users (default: ${DEFAULT-VALUE}).")
+            description = "Users file (default: ${DEFAULT-VALUE}).")
     private Path file;
 
     Path path() {
@@ -27,17 +27,17 @@ final class UsersFileOption {
         return guarded(() -> UsersFile.read(file));
     }
 
-    /** Something that reads or writes the file. */
+    /** An operation on the users file. */
     interface FileWork<T> {
         T run() throws IOException;
     }
 
-    /** Turns what can be wrong with the file into what a command says. */
+    /** Runs an operation, and reports a missing or malformed file as a {@link CommandException}. */
     <T> T guarded(FileWork<T> work) throws CommandException, IOException {
         try {
             return work.run();
         } catch (NoSuchFileException e) {
-            throw new CommandException(ExitCode.FAILED, "no such file of users: file=" + file, e);
+            throw new CommandException(ExitCode.FAILED, "users file not found: file=" + file, e);
         } catch (IllegalArgumentException e) {
             throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
         }

@@ -22,10 +22,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "list",
         sortOptions = false,
-        description = "Lists the users in the file with their roles.",
+        description = "List users and their roles.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:failed", "2:command line not understood"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class UsersListCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -33,7 +33,7 @@ final class UsersListCommand implements Callable<Integer> {
     @Mixin
     private UsersFileOption file;
 
-    @Option(names = "--json", description = "Prints JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     @Override

@@ -14,12 +14,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         sortOptions = false,
-        description = "Removes a user from the file. A broker that runs disconnects the user a moment later.",
+        description = "Remove a user. A running broker disconnects the user when it reloads the file.",
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:removed", "1:failed, or there is no such user", "2:command line not understood"})
+        exitCodeList = {"0:removed", "1:failed, or no such user", "2:usage error"})
 final class UsersRemoveCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "NAME", description = "The user's name.")
+    @Parameters(paramLabel = "NAME", description = "User name.")
     private String name;
 
     @Mixin

@@ -1,4 +1,2 @@
-/**
- * {@code epona users}: who may connect.
- */
+/** {@code epona users}: manages users and checks their permissions. */
 package io.epona.server.user;
