@@ -1,4 +1,4 @@
-# Alert rules for Prometheus: name this file in rule_files. What to do about each is in the manual's page on monitoring.
+# Prometheus alert rules: list this file in rule_files. The manual's monitoring page describes how to respond to each alert.
 groups:
   - name: epona
     rules:
@@ -8,13 +8,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is down"
       - alert: EponaDiskFull
         expr: epona_disk_full == 1
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses messages: its disk is full"
+          summary: "{{ $labels.instance }} rejects messages: its disk is full"
       - alert: EponaHeapBudget
         expr: epona_heap_budget_used_bytes > 0.8 * epona_heap_budget_bytes
         for: 1m
@@ -28,14 +28,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} slows clients down for lack of direct memory"
+          summary: "{{ $labels.instance }} is near its socket buffer budget, at which it throttles clients"
       - alert: EponaSocketBudget
         expr: epona_sockets > 0.8 * epona_socket_budget
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is near its budget of sockets, at which it rejects connections"
+          summary: "{{ $labels.instance }} is near its socket budget, at which it rejects connections"
       - alert: EponaQuarantine
         expr: epona_quarantined_messages > 0
         labels:
@@ -53,27 +53,27 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} sees messages damaged on the network"
+          summary: "{{ $labels.instance }} detected messages corrupted in transit"
       - alert: EponaDiskFillsUp
         expr: predict_linear(epona_disk_free_bytes[1h], 4 * 3600) < 0 and epona_disk_free_bytes < 20e9
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} will have filled its disk within four hours"
+          summary: "{{ $labels.instance }} will run out of disk space within four hours"
       - alert: EponaSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(epona_sync_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} waits for its disk: one sync in a hundred takes more than 0.25 s"
+          summary: "{{ $labels.instance }} has a slow disk: the 99th percentile of fsync latency is above 0.25 s"
       - alert: EponaDeadLetters
         expr: increase(epona_dead_lettered_messages_total[10m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} gave up {{ $value | humanize }} messages that were delivered too often"
+          summary: "{{ $labels.instance }} dead-lettered {{ $value | humanize }} messages after too many deliveries"
       - alert: EponaQueueStandsStill
         expr: >-
           epona_destination_oldest_message_age_seconds > 300
@@ -83,31 +83,31 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.destination }} has consumers, and messages that none of them takes"
+          summary: "{{ $labels.destination }} is stalled: it has consumers, but no message is being acknowledged"
       - alert: EponaSlowConsumers
         expr: epona_slow_consumers > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} consumers that keep others waiting: epona status names them"
+          summary: "{{ $labels.instance }} has {{ $value }} slow consumers: see epona status"
       - alert: EponaProducersWait
         expr: epona_waiting_producers > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} holds back {{ $value }} producers: it has no room for more messages"
+          summary: "{{ $labels.instance }} blocks {{ $value }} producers by flow control"
       - alert: EponaTransactionInDoubt
         expr: epona_oldest_prepared_branch_age_seconds > 600
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has a transaction that has waited for its decision for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has had an XA transaction in doubt for {{ $value | humanizeDuration }}"
   # If one job scrapes several clusters, give the targets of each a label `cluster`.
   - name: epona-cluster
     rules:
-      # A node that is cut off sees no quorum either, so this takes the best view.
+      # A partitioned node also sees no quorum, so use the maximum over all nodes.
       - alert: EponaClusterNoQuorum
         expr: max by (job, cluster) (epona_cluster_has_quorum) == 0
         for: 30s
@@ -120,7 +120,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} keeps committed data that the quorum lacks: epona status names the directory"
+          summary: "{{ $labels.instance }} holds committed data that the quorum lacks: epona status shows the directory"
       - alert: EponaClusterRedundancyLost
         expr: >-
           max by (job, cluster, member) (
@@ -130,7 +130,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "node {{ $labels.member }} does not count towards the quorum: epona status says why"
+          summary: "node {{ $labels.member }} does not count towards the quorum: see epona status"
       - alert: EponaClusterFrequentElections
         expr: max by (job, cluster) (increase(epona_cluster_elections_total[15m])) > 5
         labels:

@@ -11,10 +11,10 @@
 
     <artifactId>epona-distribution</artifactId>
     <name>Epona distribution</name>
-    <description>What is installed without Maven: an archive, a Debian package and an image definition.</description>
+    <description>The installable artifacts: an archive, a Debian package and a container image definition.</description>
 
     <properties>
-        <!-- Is installed from files, not from a repository. -->
+        <!-- Distributed as files, not through a Maven repository. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <skipTests>false</skipTests>
@@ -26,7 +26,7 @@
             <artifactId>epona-server</artifactId>
             <version>${project.version}</version>
         </dependency>
-        <!-- A file of its own, which has its libraries in it. -->
+        <!-- A separate file that bundles its libraries. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-ra</artifactId>
@@ -40,7 +40,7 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- With it, the tests have nearly all classes of ours. -->
+        <!-- Puts nearly all of Epona's classes on the test class path. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-ra</artifactId>
@@ -60,7 +60,7 @@
 
     <build>
         <plugins>
-            <!-- The files are named after the release, without the mark of a development build. -->
+            <!-- The files are named after the release, without the -SNAPSHOT suffix. -->
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
@@ -150,7 +150,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- Takes the programs from the archive. -->
+            <!-- Reuses the files of the archive. -->
             <plugin>
                 <groupId>org.vafer</groupId>
                 <artifactId>jdeb</artifactId>
@@ -215,7 +215,7 @@
                                     <linkName>/usr/bin/epona</linkName>
                                     <linkTarget>../share/epona/bin/epona</linkTarget>
                                 </data>
-                                <!-- What the launcher prepares belongs to root, because root uses it, too. -->
+                                <!-- The launcher's cache belongs to root, because root also runs the launcher. -->
                                 <data>
                                     <type>link</type>
                                     <linkName>/usr/share/epona/cache</linkName>

@@ -11,7 +11,7 @@
 
     <artifactId>epona-server</artifactId>
     <name>Epona server</name>
-    <description>The process and the command line of Epona.</description>
+    <description>The broker process and the command-line tool.</description>
 
     <properties>
         <skipTests>false</skipTests>

@@ -4,7 +4,7 @@
     <formats>
         <format>tar.gz</format>
     </formats>
-    <!-- Modes are given everywhere, so that they do not depend on who builds. -->
+    <!-- All file modes are explicit, so that they do not depend on the build's umask. -->
     <fileSets>
         <fileSet>
             <directory>src/main/launcher</directory>
@@ -70,7 +70,7 @@
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </dependencySet>
-        <!-- The texts that the libraries bring with them. -->
+        <!-- The license texts of the libraries. -->
         <dependencySet>
             <outputDirectory>licenses/${artifact.artifactId}</outputDirectory>
             <excludes>

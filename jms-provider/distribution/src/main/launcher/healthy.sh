@@ -1,4 +1,4 @@
-# Whether the broker of a container serves, by the exit code. For bash, which needs no other program.
+# Container health check: exits with 0 if the broker is ready. Uses only bash built-ins.
 {
     if exec 3<>/dev/tcp/127.0.0.1/"${EPONA_HTTP_PORT:-7668}"; then
         printf 'GET /health/ready HTTP/1.0\r\n\r\n' >&3

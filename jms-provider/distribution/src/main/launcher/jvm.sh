@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # common, jars and lib are set by the launcher
-# Finds Java and how to start Epona with it, for the launchers of a checkout and of an installation.
+# Locates Java and builds its options. Shared by the launchers of a checkout and of an installation.
 
 # Prints the feature version of the Java in directory $1, or nothing if there is none.
 java_version() {
@@ -12,7 +12,7 @@ java_version() {
     fi
 }
 
-# Takes the Java in directory $1 if it will do and has the program $2; sets java and version, and notes in found what will not.
+# Accepts the Java in directory $1 if it is 17 or later and has the program $2. Sets java and version; adds a rejected one to found.
 use_java() {
     java=$1
     version=$(java_version "$java")
@@ -21,20 +21,20 @@ use_java() {
     return 1
 }
 
-# Finds a Java that has the program $1 by JAVA_HOME, else by the PATH.
+# Finds a Java that has the program $1, in JAVA_HOME or else on the PATH.
 find_java() {
     found=
     use_java "${JAVA_HOME:-}" "$1" && return
     command -v java >/dev/null || return
     on_path=$(readlink -f "$(command -v java)" 2>/dev/null || true)
     use_java "${on_path%/bin/java}" "$1" && return
-    # A script in front of Java: only Java itself can say where it is.
+    # The java command may be a wrapper script, so query the JVM for its home.
     real=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
     [ "$real" != "${on_path%/bin/java}" ] && use_java "$real" "$1"
 }
 
-# Writes the file $options with what this JVM is started with, $common and what only some know, and with an archive of the
-# classes that it needs to start, which is made of what a rehearsal has loaded.
+# Writes the file $options: the options in $common, those that only some JVMs support, and a class data sharing (CDS) archive
+# of the classes that a training run loads.
 prepare() {
     mkdir -p "$1" 2>/dev/null && trial=$(mktemp -d "$1/trial.XXXXXX" 2>/dev/null) || return 0
     for trim in -XX:TrimNativeHeapInterval=10000 ""; do
@@ -42,7 +42,7 @@ prepare() {
         { cat "$common" && printf '%s\n' $access $trim; } >"$trial/options"
         if "$java/bin/java" "@$trial/options" "-XX:DumpLoadedClassList=$trial/classes" -cp "$jars" \
             io.epona.server.cli.Rehearsal "$trial/data" </dev/null >"$trial/log" 2>&1; then
-            # A broker needs none of the client's.
+            # The broker does not need the JMS client's classes.
             grep -v io/epona/jms/ "$trial/classes" >"$trial/kept"
             if "$java/bin/java" "@$trial/options" -Xshare:dump "-XX:SharedClassListFile=$trial/kept" \
                 "-XX:SharedArchiveFile=$trial/archive" -cp "$jars" </dev/null >>"$trial/log" 2>&1; then
@@ -56,17 +56,17 @@ prepare() {
     rm -rf "$trial"
 }
 
-# Sets options to a file of options for this Java, and access to those that must stand beside it. The file $common has the ones
-# for every Java, jars is the class path, most of it from the directory $lib, and the directory $1 keeps what is prepared, if it
-# can be written to.
+# Sets options to the options file for this Java, and access to the options that must be passed separately. The file $common
+# has the options for every Java, and jars is the class path, mostly from the directory $lib. The directory $1 caches the
+# generated files if it is writable.
 find_options() {
     access=
     if [ "$version" -ge 24 ]; then
-        # Netty loads native libraries and uses sun.misc.Unsafe, of which these JDKs warn.
+        # Netty loads native libraries and uses sun.misc.Unsafe, which these JDKs warn about.
         access="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
     fi
-    # What is prepared holds for this Java, this place and these jars only. The JVM would not notice another jar of the same
-    # length, whose time is that of the build everywhere.
+    # The cache is valid only for this Java, this location and these jars. The JVM alone would not detect a changed jar of the
+    # same size, because every build gives its jars the same timestamp.
     key=$({ cat "$java/release" 2>/dev/null; echo "$java $jars"; cksum "$common" "$lib"/epona-*; } | cksum | cut -d ' ' -f 1)
     options=$1/$key.options
     archive=$1/$key.jsa
@@ -74,15 +74,15 @@ find_options() {
     [ -f "$options" ] || options=$common
 }
 
-# Adds to access what a node of a cluster needs, if these arguments or the file of settings among them make one: Aeron reaches
-# into the JDK, and nothing else does.
+# Adds the module options that Aeron needs to access, if the arguments or their configuration file describe a cluster node.
+# Nothing else uses JDK internals.
 allow_cluster() {
     previous=
     for argument in "$@"; do
         case $previous=$argument in
             *=--cluster* | =cluster) is_node=true ;;
             --config=* | *=--config=*) 
-                # The file may be in UTF-16, or begin with a mark.
+                # The file may be in UTF-16, or begin with a byte order mark.
                 tr -cd '[:print:]\n' <"${argument#--config=}" 2>/dev/null | grep -q '^ *cluster\.' && is_node=true || is_node=false
                 ;;
             *) is_node=false ;;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes the commented settings that are installed, from the rows of the manual's tables. */
+/** Generates the commented default configuration file from the rows of the manual's tables. */
 final class SettingsFile {
     private static final int WIDTH = 100;
 
@@ -25,9 +25,9 @@ final class SettingsFile {
     private SettingsFile() {}
 
     /**
-     * Writes them.
+     * Writes the file.
      *
-     * @param arguments the file, whose directory is made if it is not there
+     * @param arguments the path of the file, whose directory is created if missing
      */
     public static void main(String[] arguments) throws IOException {
         StringBuilder text = new StringBuilder(HEAD);
@@ -43,7 +43,7 @@ final class SettingsFile {
         Files.writeString(file, text);
     }
 
-    /** Makes a row, {@code | key | default | allowed | unit | meaning |}, a comment and a setting. */
+    /** Converts a row, {@code | key | default | allowed | unit | meaning |}, to a comment and a setting. */
     private static void append(StringBuilder text, String prefix, String row) {
         String[] cells = row.replaceAll("^\\| | \\|$|`", "").split(" \\| ");
         String defaultText = cells[1].equals("none") ? "" : cells[1];

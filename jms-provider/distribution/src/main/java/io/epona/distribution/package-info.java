@@ -1,2 +1,2 @@
-/** What the build needs to make files for an installation; nothing of it is installed. One thread runs it. */
+/** Build-time generators for the files of an installation. They are single-threaded, and not installed themselves. */
 package io.epona.distribution;

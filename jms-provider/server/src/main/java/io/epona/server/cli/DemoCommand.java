@@ -29,15 +29,15 @@ import picocli.CommandLine.Spec;
         name = "demo",
         sortOptions = false,
         description = {
-            "Puts a broker under load, kills it halfway with SIGKILL, starts it again, and counts what arrived.",
-            "The broker is a process of its own with a directory of its own; both are gone afterwards."
+            "Put a broker under load, kill it halfway with SIGKILL, restart it, and verify what was delivered.",
+            "The broker runs in its own process and temporary directory, which are removed afterwards."
         },
         versionProvider = VersionLine.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:everything confirmed arrived once and in order",
-            "1:something did not, or the broker did not start",
-            "2:command line not understood"
+            "0:every confirmed message arrived once and in order",
+            "1:verification failed, or the broker did not start",
+            "2:usage error"
         })
 final class DemoCommand implements Callable<Integer>, Verbose {
     private static final int MAX_SIZE = 1 << 20;
@@ -49,35 +49,35 @@ final class DemoCommand implements Callable<Integer>, Verbose {
             names = "--duration",
             paramLabel = "S",
             defaultValue = "20",
-            description = "Seconds that producers send (default: ${DEFAULT-VALUE}).")
+            description = "Duration of the load in seconds (default: ${DEFAULT-VALUE}).")
     private int durationSeconds;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Messages a second, of all producers; 0: as many as they can (default: ${DEFAULT-VALUE}).")
+            description = "Total messages per second; 0 is unlimited (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--size",
             paramLabel = "BYTES",
             defaultValue = "1024",
-            description = "Length of each message (default: ${DEFAULT-VALUE}).")
+            description = "Message size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
             names = "--server",
             paramLabel = "NAME",
-            description = "Kills a Jakarta EE server instead, whose beans write to a database and answer: wildfly.")
+            description = "Kill a Jakarta EE server instead, whose beans write to a database and reply. Supported: wildfly.")
     private String server;
 
     @Option(
             names = "--cluster",
-            description = "Starts a three-node cluster, and kills its leader twice.")
+            description = "Start a three-node cluster, and kill its leader twice.")
     private boolean isCluster;
 
-    @Option(names = "--keep", description = "Leaves the data directory behind.")
+    @Option(names = "--keep", description = "Keep the data directory.")
     private boolean isKept;
 
     @Mixin
@@ -90,7 +90,7 @@ final class DemoCommand implements Callable<Integer>, Verbose {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        // The outage is on purpose, so the client's warnings about it would only disturb.
+        // The outage is deliberate, so suppress the client's warnings about it.
         log.apply(LogLevel.ERROR);
         requireRange("--duration", durationSeconds, 2, 3_600);
         requireRange("--rate", rate, 0, 1_000_000);

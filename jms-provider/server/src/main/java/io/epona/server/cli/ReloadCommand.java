@@ -17,8 +17,7 @@ import picocli.CommandLine.Mixin;
         name = "reload",
         sortOptions = false,
         description = {
-            "Reload the users and permissions files. The broker also does this automatically when they have"
-                    + " changed.",
+            "Reload the users and permissions files. The broker also reloads them automatically when they change.",
             "If a file is invalid, the current settings stay in effect."
         },
         versionProvider = VersionLine.class,

@@ -5,7 +5,7 @@ import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 
-/** Destinations written as {@code queue://name} and {@code topic://name}. */
+/** Parses destination arguments of the form {@code queue://name} or {@code topic://name}. */
 public final class Destinations {
     private static final String QUEUE = "queue://";
     private static final String TOPIC = "topic://";

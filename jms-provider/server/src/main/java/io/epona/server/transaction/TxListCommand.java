@@ -25,8 +25,7 @@ import picocli.CommandLine.Spec;
         name = "list",
         sortOptions = false,
         description = {
-            "List XA branches with their state, its timestamp, and the number of messages in their sends and"
-                    + " locks,",
+            "List XA branches with their state, timestamp, and counts of sent and consumed messages,",
             "followed by the XID, and the client ID and connection that started the branch."
         },
         versionProvider = VersionLine.class)

@@ -1,14 +1,14 @@
 // The cluster as this node sees it. It is the only page that a follower can show.
-import { action, age, ask, bytes, count, h, question, render, table, tile } from "./page.js";
+import { action, age, callApi, bytes, count, h, confirmDialog, render, table, tile } from "./page.js";
 
 function label(role) {
     return role.replace("_", " ");
 }
 
 function memberColumns(view) {
-    const ifHeard = (show) => (member) => member.role === "unreachable" ? "–" : show(member);
+    const ifReachable = (show) => (member) => member.role === "unreachable" ? "–" : show(member);
     return [
-        { title: "Node", show: (member) => member.node === view.node ? `${member.node} (this one)` : `${member.node}` },
+        { title: "Node", show: (member) => member.node === view.node ? `${member.node} (this node)` : `${member.node}` },
         { title: "Address", name: true, show: (member) => member.address },
         { title: "Role", show: (member) => h("span", { class: member.healthy && !member.alarm ? undefined : "bad" },
             label(member.role) + (member.alarm ? ", diverged" : "")) },
@@ -16,9 +16,9 @@ function memberColumns(view) {
         { title: "Commit position", number: true, show: (member) => count(member.logPosition) },
         { title: "Lag", number: true, show: (member) => view.leader < 0 ? "–" : bytes(member.behind) },
         { title: "Silent for", number: true, show: (member) => member.silentMs < 1000 ? "–" : age(member.silentMs) },
-        { title: "Supports effects", number: true, show: (member) => count(member.supportedEffectsVersion) },
-        { title: "Encrypted", show: ifHeard((member) => member.encrypted ? "yes" : "no") },
-        { title: "Can stop", show: ifHeard((member) => member.canStop ? "yes" : "no") },
+        { title: "Max effects version", number: true, show: (member) => count(member.supportedEffectsVersion) },
+        { title: "Encrypted", show: ifReachable((member) => member.encrypted ? "yes" : "no") },
+        { title: "Can stop", show: ifReachable((member) => member.canStop ? "yes" : "no") },
     ];
 }
 
@@ -27,22 +27,22 @@ function leadership(view) {
         return `This is node ${view.node}, the leader.`;
     }
     const self = `This is node ${view.node} (${label(view.role)}).`;
-    return view.leader < 0 ? `${self} It knows no leader.`
-        : `${self} Node ${view.leader} at ${view.members[view.leader].address.replace(/:\d+$/, "")} leads, and its console has the other pages.`;
+    return view.leader < 0 ? `${self} No leader is known.`
+        : `${self} Node ${view.leader} at ${view.members[view.leader].address.replace(/:\d+$/, "")} is the leader; use its console for the other pages.`;
 }
 
 async function stepDown() {
-    if (!await question("Have the leader step down? Clients pause until another node leads.", "Step down")) {
+    if (!await confirmDialog("Make the leader step down? Clients pause until a new leader is elected.", "Step down")) {
         return null;
     }
-    return `node ${(await ask("cluster/step-down", {}, "POST")).leader} leads`;
+    return `node ${(await callApi("cluster/step-down", {}, "POST")).leader} is the leader`;
 }
 
 export function cluster() {
     const root = h("div");
     const button = action("Step down…", stepDown, "danger");
     return { root, refresh: async () => {
-        const view = await ask("cluster");
+        const view = await callApi("cluster");
         const findings = view.findings.map((finding) =>
             h("li", {}, h("b", {}, finding.subject), ` ${finding.problem}`, h("code", {}, finding.remedy)));
         render(root,
@@ -60,17 +60,17 @@ export function cluster() {
             h("h2", {}, "Members"),
             table(memberColumns(view), view.members),
             view.leader === view.node ? h("div", { class: "bar" }, button) : null,
-            view.clusterId ? h("p", { class: "faint" }, `Cluster id ${view.clusterId}`) : null);
+            view.clusterId ? h("p", { class: "faint" }, `Cluster ID ${view.clusterId}`) : null);
     } };
 }
 
 /** Whether this is a node of a cluster that serves no clients. */
 export function isStandby() {
-    return ask("cluster").then((view) => view.role !== "leader", () => false);
+    return callApi("cluster").then((view) => view.role !== "leader", () => false);
 }
 
 /** Adds the page to the navigation, unless this is a single broker or the user may not see it. */
 export function offerCluster() {
     const entry = document.getElementById("cluster");
-    return ask("cluster").then(() => entry.hidden = false, (error) => entry.hidden = [403, 404].includes(error.status));
+    return callApi("cluster").then(() => entry.hidden = false, (error) => entry.hidden = [403, 404].includes(error.status));
 }

@@ -1,5 +1,5 @@
-// The console: which page is shown, and when it asks the broker again.
-import { action, age, ask, bytes, count, h, link, question, render, table, tell, tile, time } from "./page.js";
+// The console's entry point: routing, periodic refresh and the top-level pages.
+import { action, age, callApi, bytes, count, h, link, confirmDialog, render, table, showStatus, tile, time } from "./page.js";
 import { cluster, isStandby, offerCluster } from "./cluster.js";
 import { addressOf, consumerColumns, destinationPage } from "./queue.js";
 import { schedules, search, trace } from "./time.js";
@@ -19,7 +19,7 @@ const destinationColumns = [
     { title: "Consumers", sort: "consumers", number: true, show: (row) => count(row.consumers) },
 ];
 
-/** Where the console shows what a finding is about that is no destination. */
+/** Maps the subject of a finding to its page, for subjects other than destinations. */
 const subjectPages = { transactions: "transactions", disk: "disk", memory: "disk", cluster: "cluster" };
 
 function subjectOf(finding) {
@@ -34,24 +34,24 @@ function overview() {
     return { root, refresh: async () => {
         let now;
         try {
-            now = await ask("overview");
+            now = await callApi("overview");
         } catch (error) {
             if (error.status !== 403) {
                 throw error;
             }
-            // Who may administer some destinations, and not the broker, begins with these.
+            // A user who may administer only some destinations starts on their list.
             location.hash = "#/destinations";
             return;
         }
-        const fullest = await ask("destinations", { sort: "-messages", limit: 10 });
+        const fullest = await callApi("destinations", { sort: "-messages", limit: 10 });
         const status = now.status;
         const seconds = before ? (status.nowMs - before.nowMs) / 1000 : 0;
         const rate = (name) => seconds > 0 ? Math.round((status[name] - before[name]) / seconds) : null;
         const findings = now.findings.map((finding) =>
             h("li", {}, subjectOf(finding), ` ${finding.problem}`, h("code", {}, finding.remedy)));
         render(root,
-            h("h1", {}, findings.length === 0 ? "All is well" : "Needs attention"),
-            findings.length === 0 ? h("p", { class: "well" }, "Nothing needs attention.") : h("ul", { class: "findings" }, findings),
+            h("h1", {}, findings.length === 0 ? "Healthy" : "Needs attention"),
+            findings.length === 0 ? h("p", { class: "well" }, "No problems found.") : h("ul", { class: "findings" }, findings),
             h("div", { class: "tiles" },
                 tile("in per second", count(rate("received"))),
                 tile("out per second", count(rate("acknowledged"))),
@@ -59,29 +59,29 @@ function overview() {
                 tile("destinations", count(now.destinations)),
                 tile("connections", count(status.connections)),
                 tile("consumers", count(status.consumers)),
-                tile("producers held back", count(status.waitingProducers), status.waitingProducers > 0),
+                tile("blocked producers", count(status.waitingProducers), status.waitingProducers > 0),
                 tile("transactions in doubt", count(status.preparedBranches)),
-                tile("disk left", status.journalSegmentBytes === 0 ? "–" : bytes(status.diskFreeBytes), status.diskFull),
-                tile("running for", age(status.nowMs - status.startedMs)),
+                tile("disk free", status.journalSegmentBytes === 0 ? "–" : bytes(status.diskFreeBytes), status.diskFull),
+                tile("uptime", age(status.nowMs - status.startedMs)),
                 tile("version", now.version)),
-            h("h2", {}, "Fullest destinations"),
+            h("h2", {}, "Deepest destinations"),
             table(destinationColumns, fullest.rows));
         before = status;
     } };
 }
 
 function destinations() {
-    const search = h("input", { type: "search", "aria-label": "Search", placeholder: "part of a name ( / )", id: "search" });
+    const search = h("input", { type: "search", "aria-label": "Search", placeholder: "filter by name ( / )", id: "search" });
     const list = h("div");
     const from = h("span", { class: "faint" });
     let offset = 0;
     let order = "destination";
     const refresh = async () => {
-        const page = await ask("destinations", { search: search.value, sort: order, offset, limit: PAGE });
+        const page = await callApi("destinations", { search: search.value, sort: order, offset, limit: PAGE });
         render(list, table(destinationColumns, page.rows, { order, change }));
         from.textContent = `${count(Math.min(page.total, offset + 1))} to ${count(offset + page.rows.length)} of ${count(page.total)}`;
-        earlier.disabled = offset === 0;
-        later.disabled = offset + page.rows.length >= page.total;
+        previous.disabled = offset === 0;
+        next.disabled = offset + page.rows.length >= page.total;
     };
     const change = (column) => {
         order = order === `-${column}` || order !== column && column === "destination" ? column : `-${column}`;
@@ -92,25 +92,25 @@ function destinations() {
         offset = Math.max(0, offset + by);
         await refresh();
     };
-    const earlier = action("Earlier", step(-PAGE));
-    const later = action("Later", step(PAGE));
+    const previous = action("Previous", step(-PAGE));
+    const next = action("Next", step(PAGE));
     search.addEventListener("input", () => {
         offset = 0;
         refresh();
     });
     const create = action("New…", async () => {
-        const uri = await question("Create which destination?", "Create", "queue://name or topic://name");
-        return uri ? `${(await ask("destinations/create", { destination: uri }, "POST")).created} is there` : null;
+        const uri = await confirmDialog("Enter the destination to create.", "Create", "queue://name or topic://name");
+        return uri ? `${(await callApi("destinations/create", { destination: uri }, "POST")).created} created` : null;
     });
-    const root = h("div", {}, h("h1", {}, "Destinations"), h("div", { class: "bar" }, search, earlier, later, from, create), list);
+    const root = h("div", {}, h("h1", {}, "Destinations"), h("div", { class: "bar" }, search, previous, next, from, create), list);
     return { root, refresh };
 }
 
 function clients() {
     const root = h("div");
     return { root, refresh: async () => {
-        const connections = await ask("connections");
-        const consumers = await ask("consumers");
+        const connections = await callApi("connections");
+        const consumers = await callApi("consumers");
         const slow = consumers.rows.filter((row) => row.slow);
         const where = { title: "Destination", name: true, show: (row) => link(row.destination) };
         render(root,
@@ -118,9 +118,9 @@ function clients() {
             slow.length > 0 ? h("h2", { class: "bad" }, "Slow consumers") : null,
             slow.length > 0 ? table([where, ...consumerColumns], slow) : null,
             h("h2", {}, "Connections"),
-            h("div", { class: "bar" }, action("Reload users and rights", async () => {
-                await ask("reload", {}, "POST");
-                return "users and rights are read again";
+            h("div", { class: "bar" }, action("Reload users and permissions", async () => {
+                await callApi("reload", {}, "POST");
+                return "users and permissions reloaded";
             })),
             table([
                 { title: "Client", name: true, show: (row) => row.clientId || row.connection },
@@ -130,13 +130,13 @@ function clients() {
                 { title: "Since", show: (row) => time(row.sinceMs) },
                 { title: "Sessions", number: true, show: (row) => count(row.sessions) },
                 { title: "Consumers", number: true, show: (row) => count(row.consumers) },
-                { title: "State", show: (row) => row.lost ? h("span", { class: "bad" }, "lost") : row.takesData ? "open" : "does not read" },
+                { title: "State", show: (row) => row.lost ? h("span", { class: "bad" }, "lost") : row.takesData ? "open" : "not reading" },
                 { title: "", show: (row) => action("Close…", async () => {
-                    const text = `Close the connection of ${row.clientId || row.address} for good? Its application hears of it as a failure.`;
-                    if (!await question(text, "Close")) {
+                    const text = `Close the connection of ${row.clientId || row.address}? The client cannot resume it, and its application sees a failure.`;
+                    if (!await confirmDialog(text, "Close")) {
                         return null;
                     }
-                    await ask("connections/close", { connection: row.connection }, "POST");
+                    await callApi("connections/close", { connection: row.connection }, "POST");
                     return "closed";
                 }, "danger") },
             ], connections.rows),
@@ -148,20 +148,20 @@ function clients() {
 function transactions() {
     const root = h("div");
     const decide = (row, decision, text) => action(`${text}…`, async () => {
-        if (!await question(`${text} ${row.xid}? Its transaction manager may have decided otherwise.`, text)) {
+        if (!await confirmDialog(`${text} ${row.xid}? This may conflict with its transaction manager's decision.`, text)) {
             return null;
         }
-        await ask("transactions/decide", { xid: row.xid, decision }, "POST");
-        return "decided";
+        await callApi("transactions/decide", { xid: row.xid, decision }, "POST");
+        return "resolved";
     }, "danger");
     return { root, refresh: async () => {
-        const branches = await ask("transactions");
-        render(root, h("h1", {}, "Distributed transactions"), table([
+        const branches = await callApi("transactions");
+        render(root, h("h1", {}, "XA transactions"), table([
             { title: "Transaction", name: true, show: (row) => row.xid },
             { title: "State", show: (row) => row.state },
             { title: "Since", show: (row) => time(row.preparedMs || row.startedMs) },
-            { title: "Sends", number: true, show: (row) => count(row.sent) },
-            { title: "Locks", number: true, show: (row) => count(row.consumed) },
+            { title: "Sent", number: true, show: (row) => count(row.sent) },
+            { title: "Consumed", number: true, show: (row) => count(row.consumed) },
             { title: "Client", name: true, show: (row) => row.clientId || row.connection },
             { title: "", show: (row) => row.state === "PREPARED"
                 ? h("div", { class: "bar" }, decide(row, "commit", "Commit"), decide(row, "rollback", "Roll back"))
@@ -170,15 +170,15 @@ function transactions() {
     } };
 }
 
-const stageNames = { written: "written, since they came", synced: "synced, since then", confirmed: "confirmed, since then",
-    handed_out: "handed out, since they came", acknowledged: "acknowledged, since then" };
+const stageNames = { written: "arrival to write", synced: "write to fsync", confirmed: "fsync to confirmation",
+    handed_out: "arrival to delivery", acknowledged: "delivery to acknowledgement" };
 
 function countAll(rows) {
     return rows.reduce((sum, row) => sum + row.count, 0);
 }
 
-/** The time within which a part of them was done, as far as the counts tell. */
-function within(rows, part) {
+/** Returns the upper bound of the histogram bucket that contains a quantile. */
+function quantile(rows, part) {
     let left = part * countAll(rows);
     return rows.find((row) => (left -= row.count) <= 0)?.upToNs;
 }
@@ -191,32 +191,32 @@ function duration(ns) {
 function disk() {
     const root = h("div");
     return { root, refresh: async () => {
-        const { status } = await ask("overview");
-        const syncs = (await ask("syncs")).rows;
+        const { status } = await callApi("overview");
+        const syncs = (await callApi("syncs")).rows;
         const most = Math.max(1, ...syncs.map((row) => row.count));
         const total = syncs.reduce((sum, row) => sum + row.count, 0);
-        const stages = (await ask("stages")).rows.reduce((all, row) => {
+        const stages = (await callApi("stages")).rows.reduce((all, row) => {
             (all[row.stage] ??= []).push(row);
             return all;
         }, {});
         render(root, h("h1", {}, "Journal and disk"),
             h("div", { class: "tiles" },
-                tile("disk left", status.journalSegmentBytes === 0 ? "–" : bytes(status.diskFreeBytes), status.diskFull),
+                tile("disk free", status.journalSegmentBytes === 0 ? "–" : bytes(status.diskFreeBytes), status.diskFull),
                 tile("journal", bytes(status.journalBytes)),
-                tile("needed of it", bytes(status.journalNeededBytes)),
-                tile("confirmations wait for", status.durability),
-                tile("average sync", total === 0 ? "–" : `${(status.syncNs / total / 1e6).toFixed(2)} ms`),
+                tile("live data", bytes(status.journalNeededBytes)),
+                tile("durability", status.durability),
+                tile("average fsync", total === 0 ? "–" : `${(status.syncNs / total / 1e6).toFixed(2)} ms`),
                 tile("messages in memory", bytes(status.memoryBytes)),
-                tile("of them at most", bytes(status.memoryLimitBytes))),
-            h("h2", {}, "Where the time of messages goes"),
+                tile("memory limit", bytes(status.memoryLimitBytes))),
+            h("h2", {}, "Message latency by stage"),
             table([
-                { title: "Until they are", show: (rows) => stageNames[rows[0].stage] ?? rows[0].stage },
+                { title: "Stage", show: (rows) => stageNames[rows[0].stage] ?? rows[0].stage },
                 { title: "Messages", number: true, show: (rows) => count(countAll(rows)) },
-                { title: "On average", number: true, show: (rows) => duration(rows[0].sumNs / countAll(rows)) },
-                { title: "Half within", number: true, show: (rows) => duration(within(rows, 0.5)) },
-                { title: "99 % within", number: true, show: (rows) => duration(within(rows, 0.99)) },
+                { title: "Mean", number: true, show: (rows) => duration(rows[0].sumNs / countAll(rows)) },
+                { title: "Median", number: true, show: (rows) => duration(quantile(rows, 0.5)) },
+                { title: "99th percentile", number: true, show: (rows) => duration(quantile(rows, 0.99)) },
             ], Object.values(stages).filter((rows) => countAll(rows) > 0)),
-            h("h2", {}, "How long syncs took"),
+            h("h2", {}, "Journal fsync latency"),
             table([
                 { title: "Up to", show: (row) => duration(row.upToNs) },
                 { title: "Syncs", number: true, show: (row) => count(row.count) },
@@ -226,7 +226,7 @@ function disk() {
 }
 
 const pages = { "": overview, destinations, search, schedules, clients, transactions, disk, cluster };
-/** Pages about one thing, and where they belong in the list of pages. */
+/** Detail pages, each with the navigation entry that it belongs to. */
 const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search"] };
 let page = null;
 let timer = 0;
@@ -238,7 +238,7 @@ async function refresh() {
         try {
             await shown.refresh();
             if (document.getElementById("state").dataset.lost) {
-                tell("");
+                showStatus("");
                 delete document.getElementById("state").dataset.lost;
             }
         } catch (error) {
@@ -246,7 +246,7 @@ async function refresh() {
                 location.replace("#/cluster");
                 return;
             }
-            tell(error instanceof TypeError ? "The broker does not answer." : error.message, true);
+            showStatus(error instanceof TypeError ? "The broker does not respond." : error.message, true);
             document.getElementById("state").dataset.lost = "yes";
         }
     }
@@ -268,7 +268,7 @@ function open() {
         const isHere = each.getAttribute("href") === `#/${parent ?? name}`;
         isHere ? each.setAttribute("aria-current", "page") : each.removeAttribute("aria-current");
     }
-    tell("");
+    showStatus("");
     refresh();
 }
 

@@ -1,6 +1,6 @@
-// What all pages are made of. Text that comes from the broker is only ever set as text, whatever it is.
+// Building blocks shared by all pages. Data from the broker is always inserted as text, never as HTML.
 
-/** An element: its properties, then what is in it, elements or text. */
+/** Creates an element with the given attributes and children, which are elements or text. */
 export function h(name, properties, ...content) {
     const element = document.createElement(name);
     for (const [key, value] of Object.entries(properties ?? {})) {
@@ -14,8 +14,8 @@ export function h(name, properties, ...content) {
     return element;
 }
 
-/** Asks the broker; an error has the line that says what is wrong. */
-export async function ask(path, parameters = {}, method = "GET") {
+/** Calls the HTTP API. A failure throws an Error with the server's message and status. */
+export async function callApi(path, parameters = {}, method = "GET") {
     const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== ""));
     const response = await fetch(`api/${path}?${query}`, { method });
     const answer = await response.json();
@@ -55,13 +55,13 @@ export function time(ms) {
     return ms === 0 ? "–" : new Date(ms).toLocaleString();
 }
 
-/** Puts something new into an element. Whoever is at a link or button by keyboard stays there. */
+/** Refocusable the children of an element, and preserves the keyboard focus. */
 export function render(root, ...content) {
-    const places = "a, button, input, summary";
-    const at = [...root.querySelectorAll(places)].indexOf(document.activeElement);
+    const focusable = "a, button, input, summary";
+    const at = [...root.querySelectorAll(focusable)].indexOf(document.activeElement);
     root.replaceChildren(...content.filter((part) => part !== null));
     if (at >= 0) {
-        root.querySelectorAll(places)[at]?.focus({ preventScroll: true });
+        root.querySelectorAll(focusable)[at]?.focus({ preventScroll: true });
     }
 }
 
@@ -70,8 +70,8 @@ export function tile(label, value, isBad = false) {
 }
 
 /**
- * A table. A column has a title, what it shows of a row, whether that is a number or a name of any length, and perhaps the word
- * by which it sorts.
+ * Creates a table. A column has a `title`, a `show` function that renders its cell, optional `number` or `name` styling, and
+ * an optional `sort` key.
  */
 export function table(columns, rows, sorting) {
     const heads = columns.map((column) => {
@@ -91,19 +91,19 @@ export function table(columns, rows, sorting) {
     return h("div", { class: "scroll" }, h("table", {}, h("thead", {}, h("tr", {}, heads)), h("tbody", {}, lines)));
 }
 
-/** Where a destination is shown. */
+/** Creates a link to a destination's page. */
 export function link(destination) {
     return h("a", { href: `#/destination/${encodeURIComponent(destination)}` }, destination);
 }
 
 /**
- * Asks somebody before something is done.
+ * Shows a confirmation dialog.
  *
- * @param input the label of a text that is asked for, too
- * @param choices what there is to choose from besides, by the words for it; the text may be empty then
- * @returns the text, with choices an array of text and choice, or true; null if it is not to be done
+ * @param input the label of an optional text field
+ * @param choices the options of a drop-down list, as value to label; with these, the text field may be empty
+ * @returns the text, [text, choice] if there are choices, or true if there is no field; null if cancelled
  */
-export function question(text, verb, input, choices) {
+export function confirmDialog(text, verb, input, choices) {
     return new Promise((resolve) => {
         const field = input ? h("input", { type: "text", "aria-label": input, placeholder: input, required: !choices }) : null;
         const choice = choices ? h("select", { "aria-label": verb },
@@ -124,25 +124,25 @@ export function question(text, verb, input, choices) {
     });
 }
 
-/** Shows that something was done, or why not. */
-export function tell(text, isBad = false) {
+/** Shows a success or error message in the status area. */
+export function showStatus(text, isBad = false) {
     const state = document.getElementById("state");
     state.textContent = text;
     state.className = isBad ? "bad" : "";
 }
 
-/** A button that does something and says what came of it. */
+/** Creates a button that runs an asynchronous action and shows its result. */
 export function action(label, work, style) {
     const button = h("button", { type: "button", class: style, onclick: async () => {
         button.disabled = true;
         try {
             const done = await work();
             if (done) {
-                tell(done);
+                showStatus(done);
                 dispatchEvent(new Event("refresh"));
             }
         } catch (error) {
-            tell(error.message, true);
+            showStatus(error.message, true);
         }
         button.disabled = false;
     } }, label);

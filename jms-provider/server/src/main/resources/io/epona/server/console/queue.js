@@ -1,12 +1,12 @@
-// One queue or topic: its numbers, who consumes, and its messages.
-import { action, age, ask, bytes, count, h, question, render, table, tile, time } from "./page.js";
+// The page of a queue or topic: its statistics, consumers and messages.
+import { action, age, callApi, bytes, count, h, confirmDialog, render, table, tile, time } from "./page.js";
 import { delayed, newSubscription, seek } from "./time.js";
 
 const PAGE = 20;
 
-/** The console's own connections come from within the broker. */
+/** The console's own connections are in-VM. */
 export function addressOf(row) {
-    return row.address.startsWith("vm://") ? "in the broker" : row.address;
+    return row.address.startsWith("vm://") ? "in-VM" : row.address;
 }
 
 export const consumerColumns = [
@@ -21,62 +21,62 @@ export const consumerColumns = [
     { title: "State", show: (row) => row.slow ? h("span", { class: "bad" }, "slow") : row.closed ? "closed" : "open" },
 ];
 
-const causes = { expired: "expired", maxDeliveries: "delivered too often", limit: "over a limit" };
+const causes = { expired: "expired", maxDeliveries: "too many deliveries", limit: "limit exceeded" };
 
-const waiting = { both: "senders and receivers", receivers: "receivers", senders: "senders" };
+const pauseTargets = { both: "producers and consumers", receivers: "consumers", senders: "producers" };
 
-/** Who has to wait here, and why, with what ends that or begins it. */
+/** Shows the pause state with its reason, and the buttons that change it. */
 function pause(row) {
     const destination = row.destination;
     if (row.paused) {
         const resume = action("Resume", async () => {
-            await ask("destinations/resume", { destination }, "POST");
+            await callApi("destinations/resume", { destination }, "POST");
             return "resumed";
         }, "main");
         return h("ul", { class: "findings" }, h("li", {},
-            h("b", {}, "Paused"), ` for ${waiting[row.paused]}${row.pauseReason ? `: ${row.pauseReason}` : ""}`, h("div", { class: "bar" }, resume)));
+            h("b", {}, "Paused"), ` for ${pauseTargets[row.paused]}${row.pauseReason ? `: ${row.pauseReason}` : ""}`, h("div", { class: "bar" }, resume)));
     }
     return h("div", { class: "bar" }, action("Pause…", async () => {
-        const answer = await question(`Have them wait at ${destination} until somebody resumes it?`, "Pause", "reason, which they see", waiting);
+        const answer = await confirmDialog(`Pause ${destination} until it is resumed?`, "Pause", "reason (optional)", pauseTargets);
         if (!answer) {
             return null;
         }
-        await ask("destinations/pause", { destination, who: answer[1], reason: answer[0] }, "POST");
+        await callApi("destinations/pause", { destination, who: answer[1], reason: answer[0] }, "POST");
         return "paused";
     }), action("Set…", async () => {
-        const answer = await question(`Set which property of ${destination}? Without a value, the broker's settings hold again.`,
+        const answer = await confirmDialog(`Set a property of ${destination}. An empty value restores the broker's setting.`,
             "Set", "property=value, such as maxMessages=10000");
         if (!answer) {
             return null;
         }
         const [property, ...value] = answer.split("=");
-        await ask("destinations/set", { destination, property: property.trim(), value: value.join("=").trim() }, "POST");
+        await callApi("destinations/set", { destination, property: property.trim(), value: value.join("=").trim() }, "POST");
         return `${property.trim()} is set`;
     }));
 }
 
-/** The limits that hold, and what happens there. */
+/** Returns a tile for each effective limit, with its overflow policy. */
 function limits(row) {
     const shown = [[row.maxMessages, count, "messages"], [row.maxBytes, bytes, "bytes"], [row.maxAgeMs, age, "age"]];
-    return shown.filter(([limit]) => limit > 0).map(([limit, show, what]) => tile(`${what} at most, then ${row.atLimit}`, show(limit)));
+    return shown.filter(([limit]) => limit > 0).map(([limit, show, what]) => tile(`max ${what} (${row.atLimit})`, show(limit)));
 }
 
-/** The page of a destination; the messages are read again only when somebody asks, so that one can read them. */
+/** The page of a destination. Its message list reloads only on request, so that it stays still while it is read. */
 export function destinationPage(uri) {
     const name = uri.slice("queue://".length);
     const isTopic = uri.startsWith("topic://");
     const numbers = h("div", { class: "tiles" });
-    const people = h("div");
+    const consumerSection = h("div");
     const state = h("div");
     const messages = isTopic ? null : messageList(name);
     const root = h("div", {}, h("h1", {}, uri), state, numbers, isTopic ? null : actions(name, uri, messages),
-        isTopic ? h("div", { class: "bar" }, deletion(uri)) : null, people, messages?.root, isTopic ? newSubscription(name) : delayed(name));
+        isTopic ? h("div", { class: "bar" }, deletion(uri)) : null, consumerSection, messages?.root, isTopic ? newSubscription(name) : delayed(name));
     return { root, refresh: async () => {
-        const found = await ask("destinations", { search: uri, limit: 1000 });
+        const found = await callApi("destinations", { search: uri, limit: 1000 });
         const row = found.rows.find((each) => each.destination === uri);
         if (!row) {
-            numbers.replaceChildren(h("p", {}, "There is no such destination."));
-            people.replaceChildren();
+            numbers.replaceChildren(h("p", {}, "This destination does not exist."));
+            consumerSection.replaceChildren();
             state.replaceChildren();
             return;
         }
@@ -88,18 +88,18 @@ export function destinationPage(uri) {
             tile("oldest", age(row.oldestMs)),
             tile("in per second", count(row.inRate)),
             tile("out per second", count(row.outRate)),
-            tile("delivered again", count(row.redelivered)),
-            tile("given up", count(row.deadLettered)),
-            tile("over a limit", count(row.limited)),
+            tile("redelivered", count(row.redelivered)),
+            tile("dead-lettered", count(row.deadLettered)),
+            tile("evicted by limits", count(row.limited)),
             tile("expired", count(row.expired)),
             tile("size", bytes(row.bytes)),
             ...limits(row));
         render(state, pause(row));
-        const consumers = await ask("consumers", { destination: uri });
-        render(people, h("h2", {}, "Consumers"), table(consumerColumns, consumers.rows));
+        const consumers = await callApi("consumers", { destination: uri });
+        render(consumerSection, h("h2", {}, "Consumers"), table(consumerColumns, consumers.rows));
         if (isTopic) {
-            const subscriptions = await ask("subscriptions", { topic: name });
-            people.append(h("h2", {}, "Durable subscriptions"), table([
+            const subscriptions = await callApi("subscriptions", { topic: name });
+            consumerSection.append(h("h2", {}, "Durable subscriptions"), table([
                 { title: "Subscription", name: true, show: (each) => `${each.clientId}/${each.subscription}` },
                 { title: "Messages", number: true, show: (each) => count(each.messages) },
                 { title: "In flight", number: true, show: (each) => count(each.inFlight) },
@@ -112,23 +112,23 @@ export function destinationPage(uri) {
 
 function deletion(uri) {
     return action("Delete…", async () => {
-        if (!await question(`Delete ${uri} with all that is in it, even if it is in use?`, "Delete")) {
+        if (!await confirmDialog(`Delete ${uri} and all its messages, even if it is in use?`, "Delete")) {
             return null;
         }
-        const done = await ask("destinations/delete", { destination: uri, force: true }, "POST");
+        const done = await callApi("destinations/delete", { destination: uri, force: true }, "POST");
         location.hash = "#/destinations";
-        return `${uri} is deleted, with ${count(done.droppedMessages)} messages`;
+        return `${uri} deleted, ${count(done.droppedMessages)} messages discarded`;
     }, "danger");
 }
 
-/** What can be done to all messages that the list is about. */
+/** The bulk actions on all messages that match the list's selector. */
 function actions(queue, uri, messages) {
-    const meant = () => messages.selector() ? `the messages of ${uri} with ${messages.selector()}` : `all messages of ${uri}`;
+    const selection = () => messages.selector() ? `the messages of ${uri} matching ${messages.selector()}` : `all messages of ${uri}`;
     const back = action("Send back…", async () => {
-        if (!await question(`Send ${meant()} back to where they were given up?`, "Send back")) {
+        if (!await confirmDialog(`Send ${selection()} back to their original queues?`, "Send back")) {
             return null;
         }
-        const done = await ask("messages/return", { queue, selector: messages.selector() }, "POST");
+        const done = await callApi("messages/return", { queue, selector: messages.selector() }, "POST");
         await messages.load();
         return `${count(done.returned)} sent back`;
     }, "main");
@@ -136,29 +136,29 @@ function actions(queue, uri, messages) {
     messages.showOrigins = (isShown) => { back.hidden = !isShown; };
     return h("div", { class: "bar" }, back,
         action("Move…", async () => {
-            const target = await question(`Move ${meant()} to which queue?`, "Move", "name of the other queue");
+            const target = await confirmDialog(`Move ${selection()} to which queue?`, "Move", "target queue name");
             if (!target) {
                 return null;
             }
-            const done = await ask("messages/move", { queue, target, selector: messages.selector() }, "POST");
+            const done = await callApi("messages/move", { queue, target, selector: messages.selector() }, "POST");
             await messages.load();
             return `${count(done.moved)} moved, ${count(done.leftInFlight)} left in flight`;
         }),
         action("Replay…", async () => {
-            const from = await question(`Have ${meant()} come again that came since when? As far back as retentionMs keeps them.`,
+            const from = await confirmDialog(`Replay ${selection()} from which time? The available history depends on retentionMs.`,
                 "Replay", "-2h, or 2026-12-19T10:00:00Z");
             if (!from) {
                 return null;
             }
-            const done = await ask("messages/replay", { queue, from, selector: messages.selector() }, "POST");
+            const done = await callApi("messages/replay", { queue, from, selector: messages.selector() }, "POST");
             await messages.load();
-            return `${count(done.replayed)} came again`;
+            return `${count(done.replayed)} replayed`;
         }),
         action("Purge…", async () => {
-            if (!await question(`Remove ${meant()}? They are gone for good.`, "Remove")) {
+            if (!await confirmDialog(`Remove ${selection()}? This cannot be undone.`, "Remove")) {
                 return null;
             }
-            const done = await ask("messages/purge", { queue, selector: messages.selector() }, "POST");
+            const done = await callApi("messages/purge", { queue, selector: messages.selector() }, "POST");
             await messages.load();
             return `${count(done.purged)} removed, ${count(done.leftInFlight)} left in flight`;
         }, "danger"),
@@ -172,18 +172,18 @@ function messageList(queue) {
     let offset = 0;
     let selector = "";
     const load = async () => {
-        const page = await ask("messages", { queue, selector, offset, limit: PAGE });
+        const page = await callApi("messages", { queue, selector, offset, limit: PAGE });
         list.replaceChildren(...page.rows.map((row) => message(queue, row, load)));
         from.textContent = page.rows.length === 0 ? "no messages" : `${offset + 1} to ${offset + page.rows.length}`;
-        earlier.disabled = offset === 0;
-        later.disabled = !page.more;
+        previous.disabled = offset === 0;
+        next.disabled = !page.more;
     };
     const step = (by) => async () => {
         offset = Math.max(0, offset + by);
         await load();
     };
-    const earlier = action("Earlier", step(-PAGE));
-    const later = action("Later", step(PAGE));
+    const previous = action("Previous", step(-PAGE));
+    const next = action("Next", step(PAGE));
     const find = action("Show", async () => {
         selector = search.value.trim();
         offset = 0;
@@ -191,7 +191,7 @@ function messageList(queue) {
     });
     search.addEventListener("keydown", (event) => event.key === "Enter" && find.click());
     find.click();
-    return { root: h("section", {}, h("h2", {}, "Messages"), h("div", { class: "bar" }, search, find, earlier, later, from), list),
+    return { root: h("section", {}, h("h2", {}, "Messages"), h("div", { class: "bar" }, search, find, previous, next, from), list),
         load, selector: () => selector };
 }
 
@@ -200,22 +200,22 @@ function message(queue, row, load) {
     const cause = row.properties.JMS_Epona_DeadLetterCause;
     const one = { queue, id: row.id ?? "" };
     const reason = cause ? ` · ${causes[cause] ?? cause}, from ${origin}` : "";
-    const summary = h("summary", {}, `${time(row.timestampMs)} · ${row.id ?? "no id"}`,
+    const summary = h("summary", {}, `${time(row.timestampMs)} · ${row.id ?? "no ID"}`,
         h("span", { class: "bad" }, reason), h("div", { class: "faint" }, row.body.slice(0, 120)));
     const details = h("details", { class: "message" }, summary);
     details.addEventListener("toggle", () => {
         if (details.open && details.childElementCount === 1) {
             details.append(h("div", {}, fields(row), body(queue, row), row.id ? h("div", { class: "bar" },
                 cause && origin?.startsWith("queue://") ? action("Send back", async () => {
-                    const done = await ask("messages/return", one, "POST");
+                    const done = await callApi("messages/return", one, "POST");
                     await load();
                     return `${done.returned} sent back to ${origin}`;
                 }, "main") : null,
                 action("Remove…", async () => {
-                    if (!await question("Remove this message? It is gone for good.", "Remove")) {
+                    if (!await confirmDialog("Remove this message? This cannot be undone.", "Remove")) {
                         return null;
                     }
-                    const done = await ask("messages/purge", one, "POST");
+                    const done = await callApi("messages/purge", one, "POST");
                     await load();
                     return `${done.purged} removed`;
                 }, "danger")) : null));
@@ -231,7 +231,7 @@ function fields(row) {
     return table([{ title: "Field", show: (each) => each[0] }, { title: "Value", name: true, show: (each) => String(each[1]) }], entries);
 }
 
-/** The body as it came, as JSON in lines, and byte by byte. */
+/** Shows the body as text, as formatted JSON or as a hex dump. */
 function body(queue, row) {
     const shown = h("pre", { tabindex: 0 });
     let whole = row.body;
@@ -255,7 +255,7 @@ function body(queue, row) {
     };
     const buttons = Object.keys(forms).map((name) => h("button", { type: "button", onclick: () => show(name) }, name));
     const rest = row.bodyLength > whole.length && row.id ? action(`Show all ${count(row.bodyLength)} characters`, async () => {
-        const page = await ask("messages", { queue, id: row.id, limit: 1, bodyLimit: 33554432 });
+        const page = await callApi("messages", { queue, id: row.id, limit: 1, bodyLimit: 33554432 });
         whole = page.rows[0]?.body ?? whole;
         show(form);
         rest.remove();

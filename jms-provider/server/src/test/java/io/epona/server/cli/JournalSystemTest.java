@@ -90,10 +90,10 @@ class JournalSystemTest {
         CliRun stats = journal("stats");
 
         assertEquals(ExitCode.OK, sound.exitCode(), () -> text(sound.out()));
-        assertContains(sound, ": a start reads the log from there on");
+        assertContains(sound, ": recovery starts there");
         assertEquals(ExitCode.FAILED, damaged.exitCode(), () -> text(damaged.out()));
         assertContains(damaged, "OK: segments=1 ");
-        assertContains(damaged, "checkpoint is DAMAGED, so a start reads all of the log, and loses nothing: ");
+        assertContains(damaged, "checkpoint is DAMAGED; no data is lost, but recovery replays the whole log: ");
         assertContains(json, "\"ok\":false,");
         assertContains(stats, "checkpoint is DAMAGED");
         try (EponaBroker broker = startBroker();
@@ -135,7 +135,7 @@ class JournalSystemTest {
 
         assertEquals(ExitCode.FAILED, verify.exitCode());
         assertTrue(DAMAGE.matcher(verify.out().get(0)).matches(), verify.out()::toString);
-        assertContains(verify, "\n  messages added near it: lastBefore=N firstBehind=N\n");
+        assertContains(verify, "\n  neighbouring messages: lastBefore=N firstBehind=N\n");
         assertContains(verify, "type=MessageAdded messages=N queues=orders");
         assertContains(verify, "DAMAGED: places=1 ");
         CliRun json = journal("verify", "--json");
@@ -175,7 +175,7 @@ class JournalSystemTest {
         CliRun verify = journal("verify");
 
         assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
-        assertContains(verify, "torn tail, which is no damage");
+        assertContains(verify, "torn tail, not damage");
         assertContains(verify, "OK: ");
     }
 

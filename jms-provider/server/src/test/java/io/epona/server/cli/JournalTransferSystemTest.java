@@ -123,8 +123,8 @@ class JournalTransferSystemTest {
 
         assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
         assertSays(imported, "ok=true imported=2 leftOut=1 unknownFields=future ");
-        assertSays(imported, "fields are not known and were ignored: fields=future");
-        assertSays(imported, "messages were left out, of topics without a subscription");
+        assertSays(imported, "unknown fields were ignored: fields=future");
+        assertSays(imported, "messages were skipped, because they had expired or their topic has no");
         assertEquals(withoutNumbers(List.of(HEADER, delivered, subscribed)), withoutNumbers(export.out()));
     }
 
@@ -178,13 +178,13 @@ class JournalTransferSystemTest {
         assertSays(first, "{\"ok\":false,\"imported\":1,\"leftOut\":0,\"unknownFields\":[],\"line\":4,");
         assertSays(
                 first,
-                "epona: line is wrong, nothing from it on was imported: line=4 imported=1 cause=line is not JSON:");
+                "epona: import stopped at an invalid line: line=4 imported=1 cause=line is not JSON:");
         assertEquals(ExitCode.FAILED, second.exitCode());
         assertSays(second, "line=3 imported=1 cause=value does not match its type: field=properties.count type=short");
         assertEquals(ExitCode.OK, rest.exitCode(), () -> text(rest));
         assertEquals(ExitCode.FAILED, noHeader.exitCode());
         assertSays(
-                noHeader, "epona: nothing was imported: line=1 cause=this is no export, which begins with " + HEADER);
+                noHeader, "epona: nothing was imported: line=1 cause=input is not an export, expected the header " + HEADER);
         assertEquals(List.of("first", "first", "last"), other.receiveAll("orders"));
     }
 

@@ -111,7 +111,7 @@ class ReplaySystemTest {
         CliRun second = run(TO_AUDIT.split(" "));
 
         assertEquals(List.of("replayed=0"), second.out());
-        assertTrue(second.err().toString().contains("going on where the same command ended"), second.err()::toString);
+        assertTrue(second.err().toString().contains("resuming an interrupted replay"), second.err()::toString);
         assertEquals(5, run("messages", "browse", "queue://audit").out().size());
         assertEquals(List.of("replayed=5"), run(TO_AUDIT.split(" ")).out(), "a finished one is not taken up");
     }
@@ -122,7 +122,7 @@ class ReplaySystemTest {
 
         assertEquals(
                 List.of("replayed=5"), run((TO_AUDIT + " --anew").split(" ")).out());
-        fails(ExitCode.USAGE, "give one of them", (TO_AUDIT + " --anew --resume 1").split(" "));
+        fails(ExitCode.USAGE, "mutually exclusive", (TO_AUDIT + " --anew --resume 1").split(" "));
     }
 
     @Test
@@ -133,7 +133,7 @@ class ReplaySystemTest {
         assertEquals(List.of("price 0", "price 4"), ends("reader"));
         fails(
                 ExitCode.FAILED,
-                "subscription exists, have it begin elsewhere by 'epona subscriptions seek'",
+                "subscription exists, use 'epona subscriptions seek' to move it",
                 "subscriptions",
                 "create",
                 "late",
@@ -203,7 +203,7 @@ class ReplaySystemTest {
                 "--from",
                 "yesterday");
         fails(ExitCode.USAGE, "--from is missing", "messages", "replay", "queue://orders");
-        fails(ExitCode.USAGE, "needs --to-queue", "messages", "replay", "topic://prices", "--from", "-2h");
+        fails(ExitCode.USAGE, "requires --to-queue", "messages", "replay", "topic://prices", "--from", "-2h");
         fails(
                 ExitCode.FAILED,
                 "time is not in the past: from=2999-01-01T00:00:00Z now=",

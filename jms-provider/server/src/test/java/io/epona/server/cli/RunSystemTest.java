@@ -24,7 +24,7 @@ class RunSystemTest {
             broker.awaitReady();
             CliProcess.run("", "send", "queue://q", "--count", "1", "--url", broker.awaitReady());
             broker.hangUp();
-            broker.awaitLog("nothing to read again", 1);
+            broker.awaitLog("nothing to reload", 1);
             assertEquals(0, broker.terminate());
         }
     }

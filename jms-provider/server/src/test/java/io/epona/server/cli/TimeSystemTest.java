@@ -81,7 +81,7 @@ class TimeSystemTest {
 
     @Test
     void shouldSayWhatIsWrong() throws Exception {
-        fails(ExitCode.USAGE, "which messages?", "messages", "cancel", "queue://jobs");
+        fails(ExitCode.USAGE, "one of --id, --selector or --all is required", "messages", "cancel", "queue://jobs");
         fails(ExitCode.USAGE, "not in the future", "messages", "reschedule", "queue://jobs", "--all", "--to", "-2h");
         fails(ExitCode.USAGE, "allowed=now,", "messages", "reschedule", "queue://jobs", "--all", "--to", "soon");
         fails(ExitCode.FAILED, "never fires", "schedules", "create", "x", "queue://jobs", "--cron", "0 0 31 2 *");

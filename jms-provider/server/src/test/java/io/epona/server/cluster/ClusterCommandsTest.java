@@ -49,7 +49,7 @@ class ClusterCommandsTest {
             assertRun(cluster(nodes.uri(), "can-stop 0"), 0, "node 0 can stop: remaining=2 quorum=2");
             assertRun(cluster(nodes.uri(), "can-stop 3"), 2, "no such node");
             assertRun(cluster(nodes.uri(1), "can-stop 0"), 1, "no broker could be reached");
-            assertRun(cluster(nodes.uri(), "status --data here"), 2, "--data excludes --url");
+            assertRun(cluster(nodes.uri(), "status --data here"), 2, "--data cannot be combined with --url");
             nodes.stop(2);
 
             assertRun(cluster(nodes.uri(), "can-stop 1"), 4, "node 1 cannot stop", "! node 2 is unreachable");
@@ -68,7 +68,7 @@ class ClusterCommandsTest {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             assertRun(cluster(nodes.uri(), "step-down"), 0, "node 0 stepped down, node 1 leads in term 2");
             nodes.awaitLeader(1);
-            assertRun(cluster(nodes.uri(1), "step-down --timeout 0"), 4, "does --url have all nodes?");
+            assertRun(cluster(nodes.uri(1), "step-down --timeout 0"), 4, "check that --url lists all nodes");
             nodes.awaitLeader(2);
             assertEquals(503, nodes.ask(1, "POST", STEP_DOWN, null).statusCode(), "follower");
             nodes.stop(0);

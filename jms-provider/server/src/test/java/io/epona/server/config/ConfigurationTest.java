@@ -163,7 +163,7 @@ class ConfigurationTest {
 
     @Test
     void shouldRefuseAKeyThatIsThereTwiceAndAFileThatIsNotThere() {
-        assertTrue(refusal("port=1", "port=1").startsWith("key is there twice: key=port"));
+        assertTrue(refusal("port=1", "port=1").startsWith("duplicate key: key=port"));
         assertThrows(ConfigException.class, () -> Configuration.read(directory.resolve("missing")));
         assertTrue(refusal("host=\\u12").contains("line=1"));
     }

@@ -98,7 +98,7 @@ class ConsoleBrowserTest {
             browser.open(rig.url());
             browser.awaitText("Needs attention");
 
-            for (String problem : List.of("has slow consumers", "wait for a decision", "that were given up")) {
+            for (String problem : List.of("has slow consumers", "are in doubt", "has dead letters")) {
                 Object bottom = browser.value("[...document.querySelectorAll('.findings li')].find((each) =>"
                         + " each.innerText.includes('" + problem + "')).getBoundingClientRect().bottom < innerHeight");
                 assertEquals(true, bottom, problem);
@@ -113,16 +113,16 @@ class ConsoleBrowserTest {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             browser.look(WIDE, false);
             browser.open(nodes.url(1));
-            browser.awaitText("Node 0 at 10.0.0.1 leads");
+            browser.awaitText("Node 0 at 10.0.0.1 is the leader");
 
             browser.open(nodes.url(0));
-            browser.awaitText("All is well");
+            browser.awaitText("No problems found");
             browser.await("!document.getElementById('cluster').hidden");
             browser.value("document.getElementById('cluster').click()");
             browser.awaitText("All members are healthy");
             browser.value(click("Step down…"));
             browser.value(click("Step down"));
-            browser.awaitText("Node 1 at 10.0.0.2 leads");
+            browser.awaitText("Node 1 at 10.0.0.2 is the leader");
 
             nodes.stop(2);
             browser.open(nodes.url(1) + "#/cluster");
@@ -142,7 +142,7 @@ class ConsoleBrowserTest {
             browser.open(rig.url() + "#/destinations");
             browser.awaitText("1 to 50 of 120");
             look("destinations");
-            browser.value(click("Later"));
+            browser.value(click("Next"));
             browser.awaitText("51 to 100 of 120");
 
             browser.press("/", "/");
@@ -166,12 +166,12 @@ class ConsoleBrowserTest {
             browser.open(rig.url() + "#/schedules");
             browser.awaitText("none");
             for (String[] field :
-                    new String[][] {{"Name", "nightly"}, {"Cron line", "0 3 * * *"}, {"Destination", "queue://jobs"}}) {
+                    new String[][] {{"Name", "nightly"}, {"Cron expression", "0 3 * * *"}, {"Destination", "queue://jobs"}}) {
                 browser.value("document.querySelector('input[aria-label=\"" + field[0] + "\"]').focus()");
                 browser.type(field[1]);
             }
             browser.press("Enter", "\r");
-            browser.awaitText("nightly is there");
+            browser.awaitText("nightly created");
             browser.await("document.querySelector('td code')?.innerText === '0 3 * * *'");
             look("schedules");
 
@@ -190,12 +190,12 @@ class ConsoleBrowserTest {
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/destination/topic%3A%2F%2Fnews");
             browser.awaitText("topic://news");
-            for (String[] field : new String[][] {{"Subscription", "desk"}, {"Begins", "start"}}) {
+            for (String[] field : new String[][] {{"Subscription", "desk"}, {"Start position", "start"}}) {
                 browser.value("document.querySelector('input[aria-label=\"" + field[0] + "\"]').focus()");
                 browser.type(field[1]);
             }
             browser.press("Enter", "\r");
-            browser.awaitText("desk is there");
+            browser.awaitText("desk created");
             browser.awaitText("/desk");
             look("topic");
         }
@@ -217,7 +217,7 @@ class ConsoleBrowserTest {
             }
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/destination/queue%3A%2F%2FDLQ.orders");
-            browser.awaitText("delivered too often, from queue://orders");
+            browser.awaitText("too many deliveries, from queue://orders");
             browser.value("document.querySelector('summary').click()");
             browser.awaitText("customer");
             look("dead-letter");
@@ -246,14 +246,14 @@ class ConsoleBrowserTest {
             admin.setQueueProperties("orders", true, Map.of("maxMessages", "1000", "atLimit", "refuse"));
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/destination/queue%3A%2F%2Forders");
-            browser.awaitText("messages at most, then refuse");
+            browser.awaitText("max messages (refuse)");
             browser.value(click("Pause…"));
             browser.value("document.querySelector('dialog input').focus()");
             browser.type("disk is changed");
             browser.photograph(PICTURES.resolve("pause.png"));
             browser.press("Enter", "\r");
 
-            browser.awaitText("Paused for senders and receivers: disk is changed");
+            browser.awaitText("Paused for producers and consumers: disk is changed");
             look("paused");
             browser.value(click("Resume"));
             browser.await("!document.body.innerText.includes('disk is changed')");

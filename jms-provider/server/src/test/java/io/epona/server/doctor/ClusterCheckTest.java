@@ -43,9 +43,9 @@ class ClusterCheckTest {
             List<String> lines =
                     examination.findings().stream().map(Finding::line).toList();
             assertEquals(3, lines.size(), lines::toString);
-            assertTrue(lines.get(0).contains("node 1 does not answer over UDP"), lines::toString);
+            assertTrue(lines.get(0).contains("node 1 does not respond over UDP"), lines::toString);
             assertTrue(lines.get(0).contains("ports=[" + firewall.getLocalPort() + "]"), lines::toString);
-            assertTrue(lines.get(1).contains("node 2 cannot be reached"), lines::toString);
+            assertTrue(lines.get(1).contains("node 2 is unreachable"), lines::toString);
             assertTrue(lines.get(2).endsWith("sysctl -w net.core.rmem_max=2097152"), lines::toString);
         }
     }

@@ -137,7 +137,7 @@ class HttpPortTest {
             assertError(404, "path=/nowhere", rig.get("/nowhere"));
             assertError(405, "allowed=[GET]", rig.ask("DELETE", "/metrics", null));
             assertError(400, "destinations=many", rig.get("/metrics?destinations=many"));
-            assertError(403, "another site", rig.ask("POST", "/metrics", null, "Origin", "http://evil.example"));
+            assertError(403, "cross-site request", rig.ask("POST", "/metrics", null, "Origin", "http://evil.example"));
             assertEquals("", rig.ask("HEAD", "/metrics", null).body());
 
             assertTrue(rig.raw("GET /metrics HTTP/1.1\r\nHost: evil.example\r\n\r\n")
@@ -145,8 +145,8 @@ class HttpPortTest {
             assertTrue(rig.raw("nonsense\r\n\r\n").startsWith("HTTP/1.1 400 "));
             assertLine(400, "mailto:a", rig.raw("GET mailto:a HTTP/1.1\r\n\r\n"));
             assertLine(404, "/%zz", rig.raw("GET /%zz HTTP/1.1\r\n\r\n"));
-            assertLine(414, "not understood", rig.raw("GET /" + "a".repeat(400_000) + " HTTP/1.1\r\n\r\n"));
-            assertLine(431, "not understood", rig.raw("GET / HTTP/1.1\r\nX: " + "a".repeat(400_000) + "\r\n\r\n"));
+            assertLine(414, "malformed request", rig.raw("GET /" + "a".repeat(400_000) + " HTTP/1.1\r\n\r\n"));
+            assertLine(431, "malformed request", rig.raw("GET / HTTP/1.1\r\nX: " + "a".repeat(400_000) + "\r\n\r\n"));
             assertEquals(200, status(rig, "/health/ready"));
         }
     }

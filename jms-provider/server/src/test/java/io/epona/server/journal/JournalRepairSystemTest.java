@@ -139,7 +139,7 @@ class JournalRepairSystemTest {
                 repair.out().stream()
                         .filter(line -> line.startsWith("segment: "))
                         .count());
-        assertSays(repair, "more may be lost");
+        assertSays(repair, "more messages may be lost");
         assertEquals(before, original.listing());
         List<String> bodies = copy.receiveAll("orders");
         assertEquals("last", bodies.get(bodies.size() - 1));
@@ -187,7 +187,7 @@ class JournalRepairSystemTest {
         CliRun repair = repair();
 
         assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
-        assertSays(repair, "note: file is shorter than its segment, what was at its end is lost: file=");
+        assertSays(repair, "note: segment file is truncated, and its last records are lost: file=");
         assertEquals(List.of("first order", "second order"), copy.receiveAll("orders"));
     }
 
@@ -203,9 +203,9 @@ class JournalRepairSystemTest {
         assertEquals(ExitCode.OK, sound.exitCode(), () -> text(sound));
         assertSays(sound, "COPIED: ");
         assertEquals(ExitCode.FAILED, again.exitCode());
-        assertSays(again, "epona: the copy's directory is not empty: copy=");
+        assertSays(again, "epona: target directory is not empty: copy=");
         assertEquals(ExitCode.FAILED, within.exitCode());
-        assertSays(within, "epona: the copy must not be within the original: copy=");
+        assertSays(within, "epona: target directory must not be inside the original: copy=");
         assertFalse(Files.exists(copy.directory()));
     }
 }

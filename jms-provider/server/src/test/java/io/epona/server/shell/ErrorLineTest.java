@@ -33,7 +33,7 @@ class ErrorLineTest {
     @Test
     void shouldSayWhyASegmentMayHaveGone() {
         assertEquals(
-                "segment has gone since the tool listed the directory, run the tool again: file=/data/0000000000000000.epj",
+                "segment was deleted while the command was running, run it again: file=/data/0000000000000000.epj",
                 ErrorLine.cause(new NoSuchFileException("/data/0000000000000000.epj")));
     }
 }
