@@ -75,7 +75,7 @@ class NioBufferPrimitivesTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseGetsOutsideTheBounds(Memory memory) {
+    void shouldRejectGetsOutsideTheBounds(Memory memory) {
         NioBuffer buffer = memory.create(CAPACITY);
 
         assertBounds(Long.BYTES, buffer::getLong);
@@ -92,7 +92,7 @@ class NioBufferPrimitivesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "GROWABLE")
-    void shouldRefusePutsOutsideTheBounds(Memory memory) {
+    void shouldRejectPutsOutsideTheBounds(Memory memory) {
         NioBuffer buffer = memory.create(CAPACITY);
 
         assertBounds(Long.BYTES, index -> buffer.putLong(index, LONG));

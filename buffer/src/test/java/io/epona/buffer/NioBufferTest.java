@@ -65,7 +65,7 @@ class NioBufferTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldCopyOutInEveryWay(Memory memory) {
+    void shouldCopyOutThroughEveryOverload(Memory memory) {
         NioBuffer buffer = memory.create(8);
         buffer.putBytes(0, new byte[] {1, 2, 3, 4, 5, 6, 7, 8});
         ByteBuffer relative = ByteBuffer.allocate(4).position(1);
@@ -132,7 +132,7 @@ class NioBufferTest {
     }
 
     @Test
-    void shouldSayWhereTheWrappedMemoryIs() {
+    void shouldExposeTheWrappedMemory() {
         byte[] array = new byte[10];
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(ByteBuffer.wrap(array, 2, 8).slice(), 3, 4);

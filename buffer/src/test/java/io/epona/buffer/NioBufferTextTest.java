@@ -77,7 +77,7 @@ class NioBufferTextTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWhatIsNoNumberOfTheType(Memory memory) {
+    void shouldRejectTextThatIsNotANumberOfTheType(Memory memory) {
         NioBuffer buffer = memory.create(24);
 
         buffer.putStringWithoutLengthAscii(0, "2147483648");

@@ -58,7 +58,7 @@ class AdmissionTest {
         return new Admission(new NodeContext(settings, files, network, peers, errors, new NodeCounters()), () -> false);
     }
 
-    /** Lets a node be there that says this of itself, and has no files to give. */
+    /** Starts a fake peer that reports this state and has no files to serve. */
     private void open(int node, NodeState state) throws IOException {
         opened.add(NodePort.open(members.get(node), new NodeNetwork(settings(node)), new NodePort.Node() {
             @Override
@@ -87,7 +87,7 @@ class AdmissionTest {
     }
 
     @Test
-    void shouldBeginTogetherWithAllOthers() throws IOException {
+    void shouldBootstrapTogetherWithAllOtherNodes() throws IOException {
         open(1, state(1, Phase.READY));
         open(2, state(2, Phase.READY));
 
@@ -97,7 +97,7 @@ class AdmissionTest {
     }
 
     @Test
-    void shouldGoOnWithoutOthersIfItHasAPast() throws IOException {
+    void shouldStartWithoutPeersIfItHasExistingState() throws IOException {
         Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
         Files.writeString(cluster.resolve("node"), "0");
 
@@ -108,13 +108,13 @@ class AdmissionTest {
     }
 
     @Test
-    void shouldRefuseMembersThatContradictEachOther() throws IOException {
+    void shouldRejectInconsistentMemberLists() throws IOException {
         open(1, new NodeState(1, "others", Phase.FOLLOWS, 0, 0, 0, 0));
         assertTrue(refusal(0).startsWith("nodes differ in cluster.members"));
     }
 
     @Test
-    void shouldRefuseANumberThatAnotherNodeHas() throws IOException {
+    void shouldRejectADuplicateNodeId() throws IOException {
         open(1, state(0, Phase.FOLLOWS));
         assertTrue(refusal(0).startsWith("two nodes have one number"));
         open(2, state(2, Phase.NEW));
@@ -124,7 +124,7 @@ class AdmissionTest {
     }
 
     @Test
-    void shouldSurviveCallersThatAreNoNodes() throws IOException {
+    void shouldSurviveConnectionsFromNonMembers() throws IOException {
         open(1, state(1, Phase.LEADS));
         for (byte[] sent :
                 List.of(new byte[0], "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII))) {

@@ -31,7 +31,7 @@ class AeronAgreementTest {
     private static final int NODES = 3;
     private static final int SMALL = 8;
     private static final int LARGE = 1 << 20;
-    /** After such a silence Aeron closes the way of a leader's proposals into the log; usually after ten seconds. */
+    /** Session timeout, after which Aeron closes the leader's ingress session. The default is ten seconds. */
     private static final long SESSION_MS = 1_500;
 
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -77,7 +77,7 @@ class AeronAgreementTest {
         }
     }
 
-    /** @param logPosition how far its files reach */
+    /** @param logPosition the log position up to which the node's files are complete */
     private void start(int node, long logPosition) throws IOException {
         Path data = directory.resolve("node" + node);
         Path journal = Files.createDirectories(data.resolve("journal"));
@@ -114,9 +114,9 @@ class AeronAgreementTest {
         }
     }
 
-    /** Scenario 5: what comes for a closed session Aeron drops without a word. */
+    /** Scenario 5: Aeron silently drops messages for a closed session. */
     @Test
-    void shouldProposeAgainWhatALeaderThatStoodStillCannotKnowToBeAgreed() {
+    void shouldReproposeUnconfirmedBatchesAfterALeaderPause() {
         propose(10, SMALL);
         long startNs = System.nanoTime();
         witnesses[leader].burden = () -> {
@@ -131,10 +131,10 @@ class AeronAgreementTest {
         assertAllHeard();
     }
 
-    /** Scenario 6: after a loss of power a node's files may end before the last snapshot. */
+    /** Scenario 6: after a power loss a node's files may end before the last snapshot. */
     @Test
-    void shouldTellAgainWhatANodeHasLost() throws Exception {
-        // A snapshot is due after a quarter of the log's length.
+    void shouldReplayBatchesThatANodeHasLost() throws Exception {
+        // A snapshot is due after a quarter of the log's size.
         propose((int) (ClusterSettings.MIN_LOG_LENGTH / LARGE / 2), LARGE);
         assertAllHeard();
         int node = (leader + 1) % NODES;

@@ -58,7 +58,7 @@ final class AgreementFigures implements AutoCloseable {
         return null;
     }
 
-    /** Counts the messages that are agreed. */
+    /** Counts committed messages. */
     private static final class Counter extends Witness {
         private volatile long count;
 
@@ -79,7 +79,7 @@ final class AgreementFigures implements AutoCloseable {
         }
     }
 
-    /** Proposes at once as much as may be under way, as a broker does. */
+    /** Keeps the in-flight window full, as a broker does. */
     private void measure(int window, int seconds, boolean isShown) {
         AeronAgreement node = nodes.get(leader());
         Counter counter = counters.get(leader());

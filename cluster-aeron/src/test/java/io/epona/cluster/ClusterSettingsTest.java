@@ -47,7 +47,7 @@ class ClusterSettingsTest {
                 "0 | a:1,b:65532,c:1  | member=b:65532",
                 "0 | a:1,,c:1         | HOST:PORT",
             })
-    void shouldSayWhatIsWrong(int node, String members, String named) {
+    void shouldDescribeInvalidSettings(int node, String members, String named) {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> settings(node, members));
         assertTrue(e.getMessage().contains(named), e.getMessage());
         assertTrue(e.getMessage().contains("members=" + members), e.getMessage());

@@ -55,7 +55,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void shouldSwitchARunningClusterOverAndThenShutStrangersOut() throws Exception {
+    void shouldEnableEncryptionOnARunningClusterAndThenRejectNonMembers() throws Exception {
         TlsFiles members = certificate("members", "ip:127.0.0.1");
         try (LocalCluster cluster = new LocalCluster(directory)) {
             cluster.start(0, 1, 2);
@@ -106,7 +106,7 @@ class EncryptedClusterTest {
     }
 
     @Test
-    void shouldRejectATrustedCertificateThatIsForNoMember() throws Exception {
+    void shouldRejectATrustedCertificateOfANonMember() throws Exception {
         TlsFiles files = certificate("application", "dns:application.example");
         assertThrows(IllegalArgumentException.class, () -> NodeTls.requireCertificateFor("node0.example", files));
         NodeTls tls = new NodeTls(files, List.of("node0.example"));

@@ -50,7 +50,7 @@ class FormatPollTest {
 
     /** Such a release responds to every request that it does not know with its state. */
     @Test
-    void shouldTakeANodeThatAdvertisesNothingForTheBaseline() throws IOException {
+    void shouldAssumeTheBaselineForANodeThatAdvertisesNothing() throws IOException {
         ByteArrayOutputStream response = new ByteArrayOutputStream();
         state(2).write(new DataOutputStream(response));
 

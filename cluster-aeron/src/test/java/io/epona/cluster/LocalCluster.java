@@ -50,7 +50,7 @@ final class LocalCluster implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** For the nodes that start from now on, as is the next. */
+    /** Like the next method, affects only nodes started from now on. */
     void setSize(int members) {
         size = members;
     }
@@ -159,7 +159,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Sends so many mebibytes to a queue of their own, and consumes them unless they are to stay. */
+    /** Sends this many mebibytes to a separate queue, and consumes them unless they are to stay. */
     void sendBulk(int mebibytes, boolean isToStay) {
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             JMSConsumer consumer = isToStay ? null : context.createConsumer(context.createQueue("bulk"));
@@ -170,7 +170,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** All that {@link #send} has sent, as the leader has it. */
+    /** Browses the messages from {@link #send} on the leader. */
     List<String> browse() throws JMSException {
         return browse(uri());
     }
@@ -187,7 +187,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** All that {@link #send} has sent, as a single broker finds it in a directory. */
+    /** Browses the messages from {@link #send} with a standalone broker on the given directory. */
     static List<String> browseAlone(Path data) throws BrokerStartException, JMSException {
         try (EponaBroker broker =
                 EponaBroker.builder().dataDirectory(data).port(0).start()) {
@@ -203,7 +203,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** The file of a directory that has a text, and the offset of that text. */
+    /** The file that contains a text, and the offset of that text. */
     record Spot(Path file, int offset) {
         static Spot find(Path directory, String text) throws IOException {
             try (Stream<Path> files = Files.list(directory)) {

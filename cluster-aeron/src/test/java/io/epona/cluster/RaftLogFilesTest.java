@@ -76,7 +76,7 @@ class RaftLogFilesTest {
     }
 
     @Test
-    void shouldCutATornWriteAndTellItFromDamage() throws IOException {
+    void shouldTruncateATornWriteAndDistinguishItFromCorruption() throws IOException {
         assertEquals(end, recover(end));
         cut(end - SECTOR, true);
         assertDamage(0);

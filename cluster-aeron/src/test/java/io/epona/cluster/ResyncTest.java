@@ -78,7 +78,7 @@ class ResyncTest {
     }
 
     @Test
-    void shouldNotCopyDamageAndHaveItsSourceRepaired() throws Exception {
+    void shouldNotCopyCorruptDataAndRepairItsSource() throws Exception {
         cluster.sendBulk(9, true);
         cluster.awaitHealthy();
         Spot.find(cluster.data(second).resolve("journal"), "the-first").flipBit();
@@ -177,7 +177,7 @@ class ResyncTest {
     }
 
     @Test
-    void shouldRejectASingleBrokerAndDetectWhatOneHasWritten() throws Exception {
+    void shouldRejectAStandaloneBrokerAndDetectItsWrites() throws Exception {
         cluster.stop(first);
         String refusal = assertThrows(BrokerStartException.class, () -> LocalCluster.browseAlone(cluster.data(first)))
                 .getMessage();

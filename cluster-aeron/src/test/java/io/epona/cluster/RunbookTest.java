@@ -81,7 +81,7 @@ class RunbookTest {
         cluster.send("2", "3".repeat(3 * LocalCluster.MIB));
         cluster.awaitHealthy();
         cluster.stop(survivor, leader, (leader + 2) % 3);
-        // A power loss takes what the journal has not synced.
+        // A power loss discards what the journal has not synced.
         NodeDirectory.delete(journal);
         Files.move(directory.resolve("journal"), journal);
         NodeDirectory.delete(cluster.data(leader));
@@ -96,7 +96,7 @@ class RunbookTest {
     }
 
     @Test
-    void shouldKeepTheRaftLogWithinItsLengthAcrossRestarts() throws Exception {
+    void shouldKeepTheRaftLogWithinItsSizeLimitAcrossRestarts() throws Exception {
         for (int round = 0; round < 3; round++) {
             cluster.sendBulk(40, false);
             cluster.awaitHealthy();

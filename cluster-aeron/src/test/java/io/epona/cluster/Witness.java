@@ -12,14 +12,14 @@ import org.agrona.DirectBuffer;
 
 /** A node that writes down what it hears of the agreement. */
 class Witness implements Agreement.Member {
-    /** What was agreed, by the first number in each batch, and where the log goes on behind it. */
+    /** The committed batches, each identified by its first number, with their end positions in the log. */
     final List<Heard> heard = new CopyOnWriteArrayList<>();
 
     volatile long ledTerm = -1;
     volatile long snapshot;
     volatile int commonEffectsVersion = EffectsFormat.BASELINE;
     volatile Throwable failure;
-    /** Holds up the agreement's thread with each batch. */
+    /** Runs for each batch, to stall the consensus thread. */
     volatile Runnable burden = () -> {};
 
     record Heard(int number, long logPosition) {}

@@ -50,7 +50,7 @@ public class AppendJmh {
         journal = SegmentJournal.open(config, view -> {}, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
-                // The appending thread looks for itself.
+                // The appending thread polls instead.
             }
 
             @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class AppenderBenchmark {
     private static final int RING_LENGTH = 1 << 15;
-    /** A broker's loop takes a bounded amount from its sockets before it flushes. */
+    /** The broker loop reads a bounded amount from its sockets before it flushes. */
     private static final int CYCLE = 128;
 
     private final SegmentJournal journal;
@@ -34,7 +34,7 @@ final class AppenderBenchmark {
         this.window = window;
     }
 
-    /** The journal's listener is to call this. */
+    /** Must be called by the journal's listener. */
     void onDurable() {
         LockSupport.unpark(transport.get());
     }

@@ -21,7 +21,7 @@ final class BenchmarkFigures {
         return values.get(values.size() / 2);
     }
 
-    /** One figure as a multiple of another, by their medians. */
+    /** Prints the ratio of the medians of two figures. */
     void printRatio(String name, String of) {
         System.out.printf(Locale.ROOT, "%-58s %10.2f x %s%n", name, median(name) / median(of), of);
     }

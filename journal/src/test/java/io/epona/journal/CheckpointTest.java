@@ -93,7 +93,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldHandOverTheCheckpointAndOnlyWhatFollows() throws Exception {
+    void shouldReplayTheCheckpointAndOnlyLaterRecords() throws Exception {
         TestJournal test = writeJournal(1, 7, 8, 9, 100_000, CheckpointWriter.MAX_BLOCK_LENGTH, 3);
         test.close();
 
@@ -104,7 +104,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldHandOverAllRecordsIfTheCheckpointIsNotAccepted() throws Exception {
+    void shouldReplayAllRecordsIfTheCheckpointIsRejected() throws Exception {
         TestJournal test = writeJournal(10);
         test.close();
 
@@ -116,13 +116,13 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldTakeAnEmptyCheckpoint() throws Exception {
+    void shouldAcceptAnEmptyCheckpoint() throws Exception {
         writeJournal().close();
         assertEquals(List.of(), recover(disk, true).blocks);
     }
 
     @Test
-    void shouldWaitForTheLogToBeSyncedWhateverItWasFlushedWith() throws Exception {
+    void shouldWaitForFsyncAtAnyDurabilityLevel() throws Exception {
         try (TestJournal test = TestJournal.open(disk)) {
             test.appendGroup(100);
             CheckpointWriter writer = test.journal().beginCheckpoint();
@@ -151,7 +151,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldNotWriteOneThatIsAbandonedOrLeftUndone() throws Exception {
+    void shouldNotWriteAnAbandonedOrUnfinishedCheckpoint() throws Exception {
         TestJournal test = TestJournal.open(disk);
         CheckpointWriter abandoned = test.journal().beginCheckpoint();
         write(abandoned, CheckpointWriter.MAX_BLOCK_LENGTH, 10);
@@ -170,7 +170,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldRefuseWrongUse() throws Exception {
+    void shouldRejectMisuse() throws Exception {
         try (TestJournal test = TestJournal.open(disk)) {
             test.append(new byte[1], false);
             assertThrows(IllegalStateException.class, () -> test.journal().beginCheckpoint());
@@ -185,7 +185,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldOutliveACheckpointThatFindsNoRoom() throws Exception {
+    void shouldSurviveAFullDiskDuringACheckpoint() throws Exception {
         try (TestJournal test = writeJournal(10)) {
             await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             byte[] former = disk.content(CheckpointFormat.FILE);
@@ -209,7 +209,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldSayWhenTooMuchWaitsToBeWritten() throws Exception {
+    void shouldSignalBackpressure() throws Exception {
         try (TestJournal test = TestJournal.open(disk)) {
             CheckpointWriter writer = test.journal().beginCheckpoint();
             NioBuffer block = NioBuffer.allocate(CheckpointWriter.MAX_BLOCK_LENGTH);
@@ -227,7 +227,7 @@ class CheckpointTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 40})
-    void shouldLoseNothingButTimeWhicheverBitFlips(int blockLength) throws Exception {
+    void shouldLoseNoDataOnAnyBitFlip(int blockLength) throws Exception {
         TestJournal test = writeJournal(blockLength, 5);
         test.close();
         byte[] content = disk.content(CheckpointFormat.FILE);
@@ -253,7 +253,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldRefuseALogThatEndsBeforeItsCheckpoint() throws Exception {
+    void shouldRejectALogThatEndsBeforeItsCheckpoint() throws Exception {
         TestJournal test = writeJournal(10);
         SimulatedDisk lost = disk.copy();
         test.close();
@@ -271,7 +271,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldIgnoreOneWhoseStartWasDropped() throws Exception {
+    void shouldIgnoreACheckpointWhoseStartWasDropped() throws Exception {
         TestJournal test = writeJournal(10);
         for (int i = 0; i < 4; i++) {
             test.appendGroup(40_000);
@@ -287,7 +287,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldIgnoreOneOfAnotherJournal() throws Exception {
+    void shouldIgnoreACheckpointOfAnotherJournal() throws Exception {
         writeJournal(10).close();
         SimulatedDisk other = new SimulatedDisk();
         try (TestJournal test = TestJournal.open(other)) {
@@ -302,7 +302,7 @@ class CheckpointTest {
     }
 
     @Test
-    void shouldRecoverWithoutOneThatCannotBeRead() throws Exception {
+    void shouldRecoverWithoutAnUnreadableCheckpoint() throws Exception {
         TestJournal test = writeJournal(10);
         test.close();
         SimulatedDisk failing = disk.copy();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class CrashPointTest {
-    /** To go on with what a crash has left takes long. */
+    /** Appending after a recovery is slow, so only some crashes are continued. */
     private static final int CRASHES_PER_CONTINUATION = 20;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -32,7 +32,7 @@ class CrashPointTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRecoverWhatIsConfirmedWhereverItCrashes(DurabilityLevel level) throws Exception {
+    void shouldRecoverConfirmedRecordsAtEveryCrashPoint(DurabilityLevel level) throws Exception {
         ModelStore store = new ModelStore(true);
         history.reset(0, new TreeMap<>());
         JournalConfig config =
@@ -62,7 +62,7 @@ class CrashPointTest {
     private void append(ModelStore store, int cycle) {
         for (int i = 0; i < 6; i++) {
             version++;
-            // Every now and then one that is longer than a segment.
+            // Occasionally a record larger than a segment.
             int length = i == 5 ? cycle % 8 == 5 ? 90_000 : 20_000 : 300;
             store.put(cycle * 3L % 20 + i, version, length, i % 2 == 1);
             if (i % 2 == 1) {
@@ -78,7 +78,10 @@ class CrashPointTest {
         Await.await(() -> journal.durablePosition() >= position, "durable position");
     }
 
-    /** Recovers what several kinds of crashes would leave just now. On the thread that is about to change something. */
+    /**
+     * Simulates several kinds of crash at this point and recovers each. Runs on the thread that is about to change the
+     * disk.
+     */
     private void crash(long change) {
         long confirmed = journal == null ? 0 : history.confirmedPosition(journal);
         long seed = change * 31;
@@ -105,7 +108,7 @@ class CrashPointTest {
         }
     }
 
-    /** Appends other records, into the next segment, where the lost ones were: none of those may come back. */
+    /** Appends new records over the lost ones, into the next segment. No lost record may reappear. */
     private static void goOn(SimulatedDisk after, SimulatedDisk.Crash crash) throws Exception {
         TestJournal test = TestJournal.open(after);
         test.appendGroup(20_000, 30_000);

@@ -18,7 +18,10 @@ class CrashTest {
     private static final int SEED_COUNT = 400;
     private static final int CRASHES_PER_SEED = 4;
 
-    /** At level OS a power loss may take whatever was written since the journal was opened, but opens it must. */
+    /**
+     * At level OS a power loss may discard everything written since the journal was opened, but the journal must still
+     * open.
+     */
     @ParameterizedTest
     @EnumSource
     void shouldKeepWhatIsDurableThroughAnyCrash(DurabilityLevel level) throws Exception {

@@ -50,7 +50,7 @@ class DirectoryTest {
     }
 
     @Test
-    void shouldReadOnAfterItsThreadWasInterrupted() throws Exception {
+    void shouldKeepReadingAfterAnInterrupt() throws Exception {
         try (TestJournal journal = TestJournal.open(config().build())) {
             journal.appendGroup(20_000);
             journal.appendGroup(20_000);
@@ -67,7 +67,7 @@ class DirectoryTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatThisProcessHolds() throws Exception {
+    void shouldRejectADirectoryLockedByThisProcess() throws Exception {
         TestJournal journal = TestJournal.open(config().build());
         JournalOpenException e = assertThrows(JournalLockedException.class, () -> TestJournal.open(config().build()));
         assertEquals(
@@ -76,7 +76,7 @@ class DirectoryTest {
                         + ProcessHandle.current().pid(),
                 e.getMessage());
 
-        // The attempt must not have cost the holder its lock.
+        // The failed attempt must not release the holder's lock.
         try (OtherProcess other = new OtherProcess(directory.resolve("journal"))) {
             assertTrue(other.firstLine().startsWith("JournalLockedException"), other.firstLine());
         }
@@ -86,7 +86,7 @@ class DirectoryTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatAnotherProcessHolds() throws Exception {
+    void shouldRejectADirectoryLockedByAnotherProcess() throws Exception {
         try (OtherProcess other = new OtherProcess(directory.resolve("journal"))) {
             assertEquals("open", other.firstLine());
 
@@ -101,7 +101,7 @@ class DirectoryTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoDirectory() throws Exception {
+    void shouldRejectAPathThatIsNotADirectory() throws Exception {
         Path file = Files.createFile(directory.resolve("journal"));
 
         JournalOpenException e = assertThrows(JournalOpenException.class, () -> TestJournal.open(config().build()));
@@ -110,7 +110,7 @@ class DirectoryTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatCannotBeWritten() throws Exception {
+    void shouldRejectADirectoryThatCannotBeWritten() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
         JournalConfig config = JournalConfig.builder(file.resolve("journal")).build();
 
@@ -120,7 +120,7 @@ class DirectoryTest {
         assertInstanceOf(java.io.IOException.class, e.getCause());
     }
 
-    /** A JVM that opens a journal, says so or why not, and is killed on closing. */
+    /** A JVM that opens a journal, prints the outcome, and is killed on close. */
     private static final class OtherProcess implements AutoCloseable {
         private final Process process;
         private final String firstLine;
@@ -159,11 +159,11 @@ class DirectoryTest {
         }
     }
 
-    /** What the other process runs. */
+    /** Main class of the other process. */
     static final class Holder {
         private Holder() {}
 
-        /** Holds the directory that it is given until it is killed. */
+        /** Locks the given directory until the process is killed. */
         public static void main(String[] args) throws Exception {
             try {
                 TestJournal journal = TestJournal.open(JournalConfig.builder(Path.of(args[0]))

@@ -19,7 +19,7 @@ class FailureTest {
 
     private TestJournal openWithOneDurableGroup() throws Exception {
         TestJournal journal = TestJournal.open(disk);
-        // Spare segments are being prepared: they must not be the one to meet the error.
+        // Wait until the spare segments are prepared, so that the injected error does not hit them.
         await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "spare segments");
         journal.appendGroup(100);
         journal.flushAndAwait();
@@ -45,7 +45,7 @@ class FailureTest {
     }
 
     @Test
-    void shouldNotCallDurableWhatItCouldNotForce() throws Exception {
+    void shouldNotReportDurabilityAfterAFailedFsync() throws Exception {
         TestJournal journal = openWithOneDurableGroup();
         disk.failNextForce(error);
 
@@ -53,7 +53,7 @@ class FailureTest {
     }
 
     @Test
-    void shouldNotCallDurableWhatItCouldNotWrite() throws Exception {
+    void shouldNotReportDurabilityAfterAFailedWrite() throws Exception {
         TestJournal journal = openWithOneDurableGroup();
         disk.failNextWrite(error);
 
@@ -62,9 +62,9 @@ class FailureTest {
     }
 
     @Test
-    void shouldFailAlikeOnTheThreadOfAnOwnerWhoWaits() throws Exception {
+    void shouldAlsoFailWhenSyncingOnTheOwnerThread() throws Exception {
         TestJournal journal = openWithOneDurableGroup();
-        // Until syncs have been quick for a while, another thread does them.
+        // A background thread syncs until syncs have been fast for a while.
         await(() -> isSyncedHere(journal), "a sync on the owner's thread");
         disk.failNextForce(error);
         journal.appendGroup(100);
@@ -89,7 +89,7 @@ class FailureTest {
     }
 
     @Test
-    void shouldStayFailedThoughAnotherForceWouldSucceed() throws Exception {
+    void shouldStayFailedEvenIfAnFsyncRetryWouldSucceed() throws Exception {
         TestJournal journal = openWithOneDurableGroup();
         disk.failNextForce(error);
         journal.appendGroup(100);
@@ -102,16 +102,16 @@ class FailureTest {
 
         assertTrue(
                 journal.journal().durablePosition() <= journal.appended.get(1).position());
-        // What the disk was given once is lost: a second force would have told a lie.
+        // The data of the failed fsync is lost: a retry would have falsely reported success.
         SimulatedDisk after = disk.afterCrash(new SimulatedDisk.Crash(new java.util.Random(1), 100, 512));
         assertEquals(journal.appended.subList(0, 1), TestJournal.recover(after));
     }
 
     @Test
-    void shouldSayThatARecordCannotBeReadAndGoOn() throws Exception {
+    void shouldReportAnUnreadableRecordAndContinue() throws Exception {
         try (TestJournal journal = openWithOneDurableGroup()) {
             for (int i = 0; i < 3; i++) {
-                // So that the first one leaves memory.
+                // Evicts the first record from memory.
                 journal.appendGroup(10_000);
                 journal.flushAndAwait();
             }
@@ -153,7 +153,7 @@ class FailureTest {
     }
 
     @Test
-    void shouldSayOnClosingThatTheLastSyncFailed() throws Exception {
+    void shouldReportAFailedLastSyncOnClose() throws Exception {
         TestJournal journal = openWithOneDurableGroup();
         disk.failNextForce(error);
         journal.appendGroup(1);
@@ -162,7 +162,7 @@ class FailureTest {
     }
 
     @Test
-    void shouldFailAndKeepWhatIsThereWhenTheDiskIsFull() throws Exception {
+    void shouldFailAndKeepExistingDataWhenTheDiskIsFull() throws Exception {
         disk.limitTo(TestJournal.SEGMENT_LENGTH + 10_000);
         TestJournal journal = TestJournal.open(disk);
         journal.appendGroup(40_000);
@@ -180,7 +180,7 @@ class FailureTest {
     }
 
     @Test
-    void shouldGoOnWhenSpaceReturnsBeforeTheNextSegmentIsNeeded() throws Exception {
+    void shouldContinueIfSpaceIsFreedBeforeTheNextSegmentIsNeeded() throws Exception {
         disk.limitTo(TestJournal.SEGMENT_LENGTH + 10_000);
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(40_000);

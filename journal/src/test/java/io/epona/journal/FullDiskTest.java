@@ -28,7 +28,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldKeepAReserveForWhatMustBeWrittenWhileTheDiskIsFull() throws Exception {
+    void shouldKeepAReserveForEssentialWritesOnAFullDisk() throws Exception {
         try (TestJournal test = openWithRoomFor(3)) {
             await(test.journal()::isFull, "full");
             appendSegment(test);
@@ -50,7 +50,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldFailWithAClearTextWhenTheReserveIsUsedUp() throws Exception {
+    void shouldFailWithAClearMessageWhenTheReserveIsExhausted() throws Exception {
         TestJournal test = openWithRoomFor(3);
         for (int i = 0; i < 3; i++) {
             appendSegment(test);
@@ -67,7 +67,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldNoticeThatSpaceReturns() throws Exception {
+    void shouldDetectFreedSpace() throws Exception {
         try (TestJournal test = openWithRoomFor(3)) {
             await(test.journal()::isFull, "full");
             disk.limitTo(Long.MAX_VALUE);
@@ -76,7 +76,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldNotCallADiskFullThatHasRoomForOneMore() throws Exception {
+    void shouldNotReportAFullDiskWhileAnotherSegmentFits() throws Exception {
         disk.limitTo(4L * SEGMENT_LENGTH + SEGMENT_LENGTH / 8);
         try (TestJournal test = TestJournal.open(disk)) {
             await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
@@ -85,7 +85,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldStartOnAFullDiskAndTakeOverItsReserve() throws Exception {
+    void shouldStartOnAFullDiskAndReuseItsReserve() throws Exception {
         try (TestJournal test = openWithRoomFor(3)) {
             appendSegment(test);
         }

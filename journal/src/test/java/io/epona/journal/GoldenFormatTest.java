@@ -21,8 +21,7 @@ class GoldenFormatTest {
     private static final long SEGMENT_LENGTH = TestJournal.SEGMENT_LENGTH;
 
     /**
-     * Wrote the files of version 3: a segment in a file that was another before, a checkpoint, and the file of a segment
-     * that has not begun.
+     * Generated the version 3 files: a segment in a recycled file, a checkpoint, and the file of an unstarted segment.
      */
     static SimulatedDisk writeVersion3() throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
@@ -73,7 +72,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void shouldGoOnWithAJournalOfVersion3() throws Exception {
+    void shouldAppendToAVersion3Journal() throws Exception {
         SimulatedDisk disk = readVersion3();
         List<Entry> all;
         try (TestJournal journal = TestJournal.open(disk)) {
@@ -87,7 +86,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void shouldStillWriteWhatVersion3Is() throws Exception {
+    void shouldStillWriteTheVersion3Format() throws Exception {
         assertIsVersion3(writeVersion3());
     }
 

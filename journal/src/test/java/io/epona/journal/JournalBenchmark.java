@@ -36,7 +36,7 @@ public final class JournalBenchmark {
         this.roundCount = roundCount;
     }
 
-    /** Prints a line a figure, and how they relate. */
+    /** Prints one line per figure, then their ratios. */
     public static void main(String[] args) throws Exception {
         Path directory = Files.createTempDirectory(Path.of(args[0]), "journal-benchmark");
         try {
@@ -116,7 +116,7 @@ public final class JournalBenchmark {
         try (SegmentJournal journal =
                 open(DurabilityLevel.FSYNC, spareSegments, () -> onDurable.get().run())) {
             if (spareSegments > 0) {
-                // Three segments' worth, so that what is measured goes over old ones only.
+                // Fill three segments first, so that the measurement writes only to recycled ones.
                 AppenderBenchmark before = new AppenderBenchmark(journal, RECORD_LENGTH, APPENDERS, 64);
                 onDurable.set(before::onDurable);
                 before.run(4L * journal.segmentLength() / 1024);
@@ -129,7 +129,7 @@ public final class JournalBenchmark {
         delete(directory.resolve("journal"));
     }
 
-    /** So much that the operating system takes it at once: what the journal does by itself, without the disk. */
+    /** A burst small enough for the page cache: measures the journal without the disk. */
     private void burst(SegmentJournal journal) {
         journal.flush(DurabilityLevel.FSYNC);
         Await.await(() -> journal.syncedPosition() == journal.appendPosition(), "sync");
@@ -221,7 +221,7 @@ public final class JournalBenchmark {
 
             @Override
             public void onRecord(RecordView view) {
-                // There is none behind the checkpoint.
+                // No records follow the checkpoint.
             }
         });
         figures.add("open from a checkpoint of 100 MiB, ms", seconds(startNs) * 1e3);

@@ -16,7 +16,7 @@ class JournalConfigTest {
     }
 
     @Test
-    void shouldSyncBigSegmentsUnlessToldOtherwise() {
+    void shouldDefaultToFsyncAndLargeSegments() {
         JournalConfig config = builder().build();
 
         assertEquals(DurabilityLevel.FSYNC, config.level());
@@ -24,7 +24,7 @@ class JournalConfigTest {
     }
 
     @Test
-    void shouldRefuseValuesOutOfTheirRange() {
+    void shouldRejectValuesOutOfRange() {
         assertRange(
                 "segmentLength", 64 * KIB, 1024 * MIB, 4096, value -> builder().segmentLength(value));
         assertRange(
@@ -52,7 +52,7 @@ class JournalConfigTest {
     }
 
     @Test
-    void shouldRefuseSegmentsThatAreNoMultipleOfAPage() {
+    void shouldRejectASegmentSizeThatIsNotPageAligned() {
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class,
                 () -> builder().segmentLength(64 * KIB + 1).build());
@@ -61,7 +61,7 @@ class JournalConfigTest {
     }
 
     @Test
-    void shouldRefuseNothingAtAll() {
+    void shouldRejectNull() {
         assertThrows(NullPointerException.class, () -> builder().level(null).build());
         assertThrows(NullPointerException.class, () -> builder().clock(null).build());
         assertThrows(

@@ -94,7 +94,7 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldNameEachDamagedPlaceAndReadOn() throws Exception {
+    void shouldReportEachCorruptionAndContinue() throws Exception {
         write();
         flip(written.get(0).position() + 30);
         flip(written.get(4).position() + 5_000);
@@ -112,7 +112,7 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldNameTheRecordsOfAGroupThatLostItsEnd() throws Exception {
+    void shouldReportTheRecordsOfAnIncompleteGroup() throws Exception {
         write();
         flip(written.get(3).position() + 4);
 
@@ -124,7 +124,7 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldTellATornTailFromDamage() throws Exception {
+    void shouldDistinguishATornTailFromCorruption() throws Exception {
         write();
         long last = written.get(written.size() - 1).position();
         String name = fileOf(last);
@@ -141,7 +141,7 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldSayThatADamagedHeaderHidesTheSegment() throws Exception {
+    void shouldReportASegmentWithACorruptHeader() throws Exception {
         write();
         flip(20);
 
@@ -151,12 +151,12 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldSayThatThereIsNoJournal() {
+    void shouldReportAMissingJournal() {
         assertThrows(JournalOpenException.class, () -> JournalInspection.open(disk));
     }
 
     @Test
-    void shouldSeeNoDamageInAJournalThatIsBeingWritten() throws Exception {
+    void shouldReportNoCorruptionInALiveJournal() throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         try (TestJournal journal = TestJournal.open(disk)) {
             Thread writer = new Thread(() -> {
@@ -177,7 +177,7 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldGoOnWithTheOldestThatIsLeftWhenSegmentsAreDropped() throws Exception {
+    void shouldContinueAtTheOldestRemainingSegmentAfterADrop() throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(60_000);
@@ -205,7 +205,7 @@ class JournalInspectionTest implements JournalVisitor {
     }
 
     @Test
-    void shouldSayWhatTheCheckpointIs() throws Exception {
+    void shouldDescribeTheCheckpoint() throws Exception {
         write();
         assertTrue(JournalInspection.open(disk).checkpoint().isEmpty());
         long start;

@@ -25,7 +25,7 @@ class LevelTest {
     }
 
     @Test
-    void shouldNotSyncWhatNeedNotBe() throws Exception {
+    void shouldNotSyncUnlessRequired() throws Exception {
         try (TestJournal test = open()) {
             long synced = test.journal().syncedPosition();
             disk.failNextForce(new java.io.IOException("nobody should force"));
@@ -41,7 +41,7 @@ class LevelTest {
     }
 
     @Test
-    void shouldSyncAllThatCameBefore() throws Exception {
+    void shouldSyncAllEarlierRecords() throws Exception {
         try (TestJournal test = open()) {
             test.appendGroup(100);
             flush(test, DurabilityLevel.OS);
@@ -71,7 +71,7 @@ class LevelTest {
     }
 
     @Test
-    void shouldSyncFinishedSegmentsInTheBackgroundAndAllOnAskingForIt() throws Exception {
+    void shouldSyncFinishedSegmentsInTheBackgroundAndAllOnRequest() throws Exception {
         try (TestJournal test = open()) {
             for (int i = 0; i < 20; i++) {
                 test.appendGroup(30_000);
@@ -106,7 +106,7 @@ class LevelTest {
     }
 
     @Test
-    void shouldMeasureTheDiskAndSayWhatToFear() {
+    void shouldProbeTheDiskAndReportRisks() {
         assertTrue(new SyncProbe(disk).run(DurabilityLevel.FSYNC) > 0);
         assertTrue(disk.list().isEmpty());
         assertNull(SyncProbe.warning(DurabilityLevel.FSYNC, 15_000, "ext4"));
@@ -116,7 +116,7 @@ class LevelTest {
     }
 
     @Test
-    void shouldOpenThoughTheDiskCannotBeMeasured() throws Exception {
+    void shouldOpenEvenIfTheDiskProbeFails() throws Exception {
         open().close();
         disk.failNextWrite(new java.io.IOException("No space left on device"));
         assertEquals(0, new SyncProbe(disk).run(DurabilityLevel.FSYNC));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LongRecordTest {
     private static final int SEGMENT_LENGTH = TestJournal.SEGMENT_LENGTH;
 
-    /** The longest body that a segment of the usual length holds, with the batch that closes a journal. */
+    /** The largest body that fits in a default-size segment together with the journal's closing batch. */
     private static final int ROOM =
             SEGMENT_LENGTH - SegmentHeader.LENGTH - RecordFormat.BATCH_LENGTH - RecordFormat.HEADER_LENGTH;
 
@@ -76,7 +76,7 @@ class LongRecordTest {
     }
 
     @Test
-    void shouldDropALongSegmentAndKeepNoSpareOfItsLength() throws Exception {
+    void shouldDropAnOversizedSegmentWithoutRecyclingIt() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(300_000);
             journal.appendGroup(ROOM);
@@ -93,12 +93,12 @@ class LongRecordTest {
     }
 
     @Test
-    void shouldGoOnWhenTheUsualLengthBecomesShorterAndLongerAgain() throws Exception {
+    void shouldSurviveChangesOfTheSegmentSize() throws Exception {
         List<Entry> expected = List.of();
         for (int length : new int[] {1024 * 1024, SEGMENT_LENGTH, 512 * 1024, SEGMENT_LENGTH}) {
             try (TestJournal journal = TestJournal.open(disk, withSegmentsOf(length))) {
                 assertEquals(expected, journal.recovered);
-                // What reclaim does: an older record is written once more, whatever segments are like by now.
+                // Like compaction: rewrite an older record, whatever the current segment size is.
                 for (Entry entry : journal.recovered) {
                     journal.append(entry.body().array(), true);
                 }
@@ -113,7 +113,7 @@ class LongRecordTest {
     }
 
     @Test
-    void shouldSayWhetherALongRecordFindsRoom() throws Exception {
+    void shouldReportWhetherALargeRecordFits() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
             disk.limitTo(disk.usedSpace() + 5L * SEGMENT_LENGTH);

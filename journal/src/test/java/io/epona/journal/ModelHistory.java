@@ -11,10 +11,10 @@ final class ModelHistory {
     private final TreeSet<Long> syncedFlushes = new TreeSet<>();
     private long flushedPosition;
 
-    /** What the store held when the log ended at a position. */
+    /** The store's contents at a log end position. */
     record Group(long end, TreeMap<Long, ModelStore.Value> values) {}
 
-    /** Begins anew with what was recovered. */
+    /** Restarts the history from the recovered state. */
     synchronized void reset(long end, TreeMap<Long, ModelStore.Value> values) {
         groups.clear();
         syncedFlushes.clear();
@@ -23,28 +23,28 @@ final class ModelHistory {
         flushedPosition = end;
     }
 
-    /** Owner: a group has been appended, and nothing of it flushed. */
+    /** Owner thread: a group has been appended but not yet flushed. */
     synchronized void add(long end, TreeMap<Long, ModelStore.Value> values) {
         groups.add(new Group(end, new TreeMap<>(values)));
     }
 
-    /** Owner: is about to flush all up to the last group. */
+    /** Owner thread: called before flushing up to the last group. */
     synchronized void flush(DurabilityLevel level) {
         long end = groups.get(groups.size() - 1).end;
-        // What was flushed before at a lower level may be called durable already, and rightly so.
+        // Data flushed earlier at a lower level may legitimately be reported as durable already.
         if (level == DurabilityLevel.FSYNC && end > flushedPosition) {
             syncedFlushes.add(end);
         }
         flushedPosition = end;
     }
 
-    /** How far the log must reach after a power loss now. */
+    /** The position up to which the log must survive a power loss now. */
     synchronized long confirmedPosition(Journal journal) {
         Long flushed = syncedFlushes.floor(journal.durablePosition());
         return Math.max(journal.syncedPosition(), flushed == null ? 0 : flushed);
     }
 
-    /** Checks that what was recovered is what was there at some time after all that was confirmed. */
+    /** Checks that the recovered state equals some past state at or after the confirmed position. */
     synchronized void verify(long recoveredEnd, long confirmedPosition, TreeMap<Long, ModelStore.Value> values) {
         if (recoveredEnd < confirmedPosition) {
             throw new AssertionError("lost: confirmed=" + confirmedPosition + " recovered=" + recoveredEnd);

@@ -23,7 +23,7 @@ final class ModelRun {
     private volatile long confirmedAtImage;
     private ModelStore store;
 
-    /** How often what is meant to be tried really happened. */
+    /** Counts how often each intended scenario actually occurred. */
     static final class Totals {
         int steps;
         int drops;
@@ -70,7 +70,7 @@ final class ModelRun {
         if (isPowerLoss) {
             next = disk.image();
         } else {
-            // The end of the process alone: all that was written is there.
+            // A process crash only: everything written survives.
             confirmedAtImage = Math.max(journal.durablePosition(), confirmedAtImage);
             next = disk.copy();
         }
@@ -119,7 +119,7 @@ final class ModelRun {
                 SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), Scheduling.THREADED);
         history.verify(opened.appendPosition(), confirmedPosition, store.values);
         history.reset(opened.appendPosition(), store.values);
-        // What was recovered was synced before it was handed on.
+        // Recovered records are synced before they are replayed.
         confirmedPosition = opened.appendPosition();
         if (!disk.hasImage()) {
             confirmedAtImage = confirmedPosition;
@@ -166,7 +166,7 @@ final class ModelRun {
         history.add(journal.appendPosition(), store.values);
     }
 
-    /** Of a value: most are short, some long, and a few longer than a segment. */
+    /** Most values are short, some long, and a few longer than a segment. */
     private int lengthLimit() {
         int dice = random.nextInt(600);
         return dice == 0 ? 3 * TestJournal.SEGMENT_LENGTH : dice <= 20 ? 30_000 : 900;

@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
 final class ModelStore implements RecoveryHandler {
     static final int PUT = 1;
     static final int DELETE = 2;
-    /** A put that says nothing new. */
+    /** A put that relocates an unchanged value. */
     static final int MOVE = 3;
 
     private static final int HEADER_LENGTH = 2 * Long.BYTES;
@@ -31,7 +31,7 @@ final class ModelStore implements RecoveryHandler {
     private long checkpointId;
     private boolean isCheckpointCommitted;
 
-    /** Where the value of an id is, and which it is. */
+    /** The version and log position of an id's value. */
     record Value(long version, int bodyLength, long position) {
         boolean isSameAs(Value other) {
             return version == other.version && bodyLength == other.bodyLength;
@@ -46,7 +46,7 @@ final class ModelStore implements RecoveryHandler {
         this.isCheckpointWanted = isCheckpointWanted;
     }
 
-    /** After recovery: counts what is live. */
+    /** Counts the live data after recovery. */
     void attach(Journal newJournal) {
         journal = newJournal;
         values.values().forEach(value -> journal.retain(value.position, value.recordLength()));
@@ -88,7 +88,7 @@ final class ModelStore implements RecoveryHandler {
         }
     }
 
-    /** Copies what is live in the oldest segment to the head, in one group, and drops the segment. */
+    /** Copies the live records of the oldest segment to the head, in one group, and drops the segment. */
     void reclaim() {
         long end = journal.oldestEndPosition();
         if (end == journal.oldestPosition()) {
@@ -123,7 +123,7 @@ final class ModelStore implements RecoveryHandler {
         return isCheckpointCommitted && !checkpoint.isDone();
     }
 
-    /** Begins a checkpoint, or goes on with it, or ends it. */
+    /** Starts, continues or finishes a checkpoint. */
     void stepCheckpoint() {
         if (checkpoint == null || checkpoint.isDone()) {
             checkpoint = journal.beginCheckpoint();

@@ -17,7 +17,7 @@ class ModelTest {
     private static final int SEED_COUNT = 150;
 
     @Test
-    void shouldKeepWhatIsConfirmedThroughCrashesWhileItReclaimsAndWritesCheckpoints() {
+    void shouldKeepConfirmedDataAcrossCrashesDuringCompactionAndCheckpoints() {
         ModelRun.Totals totals = new ModelRun.Totals();
         Long single = Long.getLong("epona.seed");
         long count = single != null ? 1 : Long.getLong("epona.seeds", SEED_COUNT);

@@ -25,7 +25,7 @@ final class Mutation {
 
     private final byte[] first;
     private final byte[] second;
-    /** Of a segment that has not begun. */
+    /** The file of an unstarted segment. */
     private final byte[] next;
 
     private final byte[] checkpoint;
@@ -64,7 +64,9 @@ final class Mutation {
         }
     }
 
-    /** @param data the first byte says what is changed, and each four more one change: where (2 bytes), how, to what */
+    /**
+     * @param data the first byte selects the target; each further four are one mutation: offset (2 bytes), kind, value
+     */
     void recover(byte[] data) throws IOException {
         byte[] newFirst = first.clone();
         byte[] newSecond = second.clone();
@@ -91,10 +93,10 @@ final class Mutation {
                     .file()
                     .close();
         } catch (JournalOpenException e) {
-            // To refuse is right.
+            // Rejecting the input is a valid outcome.
             requireMessage(e);
         } catch (IOException e) {
-            // The lengths that it claims do not fit on the disk.
+            // The claimed sizes do not fit on the disk.
             requireMessage(e);
         }
     }
@@ -109,7 +111,7 @@ final class Mutation {
         int end = Math.min(data.length - CHANGE_LENGTH, CHANGE_LIMIT * CHANGE_LENGTH);
         for (int at = 1; at <= end; at += CHANGE_LENGTH) {
             int offset = (data[at] & 0xFF | (data[at + 1] & 0xFF) << 8) % content.length;
-            // Most of what is worth changing is at the start.
+            // Most of the interesting bytes are at the start.
             offset = (data[at + 2] & 4) == 0 ? offset % Math.min(1024, content.length) : offset;
             content[offset] = (byte) ((data[at + 2] & 3) == 0 ? data[at + 3] : content[offset] ^ data[at + 3]);
         }
@@ -169,7 +171,7 @@ final class Mutation {
         }
     }
 
-    /** Reads all that it is given, to its last byte. */
+    /** Reads every byte it is given. */
     private static final class Touching implements RecoveryHandler {
         private final Set<Integer> sums = new TreeSet<>();
 

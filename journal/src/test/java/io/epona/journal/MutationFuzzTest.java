@@ -12,7 +12,7 @@ class MutationFuzzTest {
     private static final Mutation MUTATION = Mutation.create();
 
     @FuzzTest(maxDuration = "10m")
-    void shouldHandOverOrRefuseWhateverItIsTold(byte[] data) throws Exception {
+    void shouldRecoverOrRejectAnyInput(byte[] data) throws Exception {
         MUTATION.recover(data);
     }
 }

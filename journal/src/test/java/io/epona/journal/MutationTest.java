@@ -11,7 +11,7 @@ class MutationTest {
     private static final Mutation MUTATION = Mutation.create();
 
     @Test
-    void shouldHandOverOrRefuseWhatChanceSays() {
+    void shouldRecoverOrRejectRandomMutations() {
         long seed = Long.getLong("epona.seed", System.nanoTime());
         Random random = new Random(seed);
         for (int i = 0; i < TRIES; i++) {

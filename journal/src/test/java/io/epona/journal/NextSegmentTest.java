@@ -50,7 +50,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldNameItWhenTheJournalOpensAndCountItForNothing() throws Exception {
+    void shouldNameTheNextSegmentOnOpenWithoutCountingIt() throws Exception {
         try (TestJournal test = open(DurabilityLevel.FSYNC)) {
             assertFalse(header(disk, SECOND).hasBegun());
             assertEquals(test.journal().appendPosition(), test.journal().logLength());
@@ -64,7 +64,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldRollWithoutASyncAndTellOfAFailedOneWhoAsksForOne() throws Exception {
+    void shouldRollWithoutASyncAndReportASyncFailureOnRequest() throws Exception {
         TestJournal test = open(DurabilityLevel.OS);
         test.appendGroup(40_000);
         flush(test, DurabilityLevel.OS);
@@ -101,7 +101,7 @@ class NextSegmentTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepWhatWasSyncedInASegmentWhoseHeaderWasNotForcedByItself(DurabilityLevel level) throws Exception {
+    void shouldKeepSyncedRecordsWhenTheHeaderHadNoFsyncOfItsOwn(DurabilityLevel level) throws Exception {
         TestJournal test = open(level);
         test.appendGroup(40_000);
         flush(test, level);
@@ -114,7 +114,7 @@ class NextSegmentTest {
         test.close();
     }
 
-    /** The first segment and, in the second, records behind a header that a power loss has taken back. */
+    /** Writes one segment, and records in a second whose header is lost in a power loss. */
     private TestJournal writeBehindAHeaderThatIsLost(SimulatedDisk target) throws Exception {
         TestJournal test = open(DurabilityLevel.OS);
         byte[] lost = Arrays.copyOf(disk.content(SECOND), SegmentHeader.LENGTH);
@@ -131,7 +131,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldSetAsideWhatIsInAFileThatHasNotBegunAndNeverBringItBack() throws Exception {
+    void shouldSetAsideRecordsOfAnUnstartedSegmentPermanently() throws Exception {
         SimulatedDisk torn = new SimulatedDisk();
         TestJournal lost = writeBehindAHeaderThatIsLost(torn);
         assertEquals(1, JournalInspection.open(torn).segments().size());
@@ -139,7 +139,7 @@ class NextSegmentTest {
         try (TestJournal test = TestJournal.open(torn)) {
             assertEquals(lost.appended.subList(0, 1), test.recovered);
             assertTrue(torn.list().contains(SECOND + ".set-aside"));
-            // Records of other bytes at the places of those that were lost, of which the first ones come to the disk.
+            // Write different records at the positions of the lost ones. Only the first of them reach the disk.
             test.appendGroup(20_001, 20_000);
             test.flushAndAwait();
             assertEquals(test.all(), TestJournal.recover(torn.copy()));
@@ -147,7 +147,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldGoOnWithTheFileOfOneThatWasNotBegun() throws Exception {
+    void shouldReuseTheFileOfAnUnstartedSegment() throws Exception {
         TestJournal killed = open(DurabilityLevel.FSYNC);
         killed.appendGroup(100);
         killed.flushAndAwait();
@@ -168,7 +168,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldKeepTheReserveOfAFullDiskHoweverOftenItIsKilled() throws Exception {
+    void shouldKeepTheFullDiskReserveAcrossRepeatedKills() throws Exception {
         long room = 3L * SEGMENT_LENGTH + SEGMENT_LENGTH / 2;
         disk.limitTo(room);
         SimulatedDisk left = disk;
@@ -184,7 +184,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldRefuseOneThatIsNotTheNewestOrTheOnlyOne() throws Exception {
+    void shouldRejectAnUnstartedSegmentThatIsAloneOrNotTheNewest() throws Exception {
         byte[] notBegun;
         try (TestJournal test = open(DurabilityLevel.FSYNC)) {
             notBegun = disk.content(SECOND);
@@ -202,7 +202,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldBecomeASpareAgainThatRemembersWhatItWas() throws Exception {
+    void shouldBecomeASpareAgainAndRememberItsPreviousUse() throws Exception {
         JournalConfig config = TestJournal.config().build();
         try (TestJournal test = TestJournal.open(disk, config)) {
             for (int i = 0; i < 4; i++) {
@@ -224,7 +224,7 @@ class NextSegmentTest {
     }
 
     @Test
-    void shouldTryAgainToNameWhatTheDiskRefuses() throws Exception {
+    void shouldRetryAFailedRename() throws Exception {
         try (TestJournal test = open(DurabilityLevel.FSYNC)) {
             disk.failNextDirectoryChange(error);
             for (int i = 0; i < 3; i++) {

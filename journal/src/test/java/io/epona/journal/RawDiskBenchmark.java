@@ -21,7 +21,7 @@ final class RawDiskBenchmark {
         this.figures = figures;
     }
 
-    /** Small writes over a file that is there, each synced: the least that a single append can take. */
+    /** Small synced overwrites of an existing file: the lower bound for the latency of one append. */
     void smallSyncs(int length, int count) throws Exception {
         try (FileChannel channel = open(true)) {
             Histogram histogram = new Histogram(3);

@@ -96,7 +96,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldTellWhenASegmentWasBegun() throws Exception {
+    void shouldReportWhenASegmentWasStarted() throws Exception {
         AtomicLong nowMs = new AtomicLong(1_000);
         JournalConfig config = TestJournal.config()
                 .clock(() -> Instant.ofEpochMilli(nowMs.get()))
@@ -155,9 +155,9 @@ class ReclaimTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3})
-    void shouldKeepAsManySpareSegmentsAsItIsTold(int spareSegments) throws Exception {
+    void shouldKeepTheConfiguredNumberOfSpareSegments(int spareSegments) throws Exception {
         JournalConfig config = TestJournal.config().spareSegments(spareSegments).build();
-        // Those that were segments before take the place of those that were prepared, except of the one that is named.
+        // Recycled segments replace the preallocated spares, except the one already named as the next segment.
         int expected = Math.max(SegmentReserve.COUNT, spareSegments == 0 ? 0 : spareSegments + 1);
         try (TestJournal test = TestJournal.open(disk, config)) {
             appendSegments(test, 5);
@@ -173,7 +173,7 @@ class ReclaimTest {
         TestJournal.open(disk, config).close();
         assertTrue(disk.list().stream().filter(SparePool::isFileName).count() >= spareSegments);
         JournalConfig longer = TestJournal.config().segmentLength(68 * 1024).build();
-        // While it is open, one of them may be on its way to become a segment.
+        // While the journal is open, a spare may be in the middle of becoming a segment.
         TestJournal.open(disk, longer).close();
         assertTrue(disk.list().stream()
                 .filter(SparePool::isFileName)
@@ -181,7 +181,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldWriteOverRecycledSegmentsAndTakeNothingOldForItsOwn() throws Exception {
+    void shouldOverwriteRecycledSegmentsAndIgnoreTheirStaleRecords() throws Exception {
         List<Entry> expected = List.of();
         for (int round = 0; round < 8; round++) {
             try (TestJournal test = TestJournal.open(disk)) {
@@ -214,8 +214,8 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldSetAsideOnlyWhatWasTornOffInARecycledSegment() throws Exception {
-        shouldWriteOverRecycledSegmentsAndTakeNothingOldForItsOwn();
+    void shouldSetAsideOnlyTheTornTailOfARecycledSegment() throws Exception {
+        shouldOverwriteRecycledSegmentsAndIgnoreTheirStaleRecords();
         TestJournal test = TestJournal.open(disk);
         List<Entry> recovered = List.copyOf(test.recovered);
         test.appendGroup(300);
@@ -245,11 +245,11 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldLoseNothingOfARecycledJournalUnnoticedWhicheverBitFlips() throws Exception {
-        shouldWriteOverRecycledSegmentsAndTakeNothingOldForItsOwn();
+    void shouldLoseNothingSilentlyOnAnyBitFlipInARecycledJournal() throws Exception {
+        shouldOverwriteRecycledSegmentsAndIgnoreTheirStaleRecords();
         List<Entry> expected;
         try (TestJournal test = TestJournal.open(disk)) {
-            // Copied to the head, as relocation does, and what was copied is dropped.
+            // Copy the records to the head, as relocation does, and drop the originals.
             for (Entry entry : test.recovered) {
                 test.append(java.util.Arrays.copyOf(entry.body().array(), 500), true);
             }
@@ -272,7 +272,7 @@ class ReclaimTest {
                 flipped.put(name, bytes);
                 try {
                     assertEquals(expected, TestJournal.recover(flipped), name + " offset=" + offset);
-                    // What lies behind the records means nothing, whatever it is.
+                    // Bytes after the last record are irrelevant.
                     assertTrue(offset > 400, name + " offset=" + offset);
                 } catch (JournalCorruptException e) {
                     assertEquals(name, e.file());
@@ -283,7 +283,7 @@ class ReclaimTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldTryAgainToDropWhatTheDiskRefuses(boolean isDirectoryChange) throws Exception {
+    void shouldRetryAFailedDrop(boolean isDirectoryChange) throws Exception {
         try (TestJournal test = TestJournal.open(disk)) {
             appendSegments(test, 3);
             test.flushAndAwait();
@@ -303,7 +303,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldWalkRecordsInMemoryAndOnDiskInOneGo() throws Exception {
+    void shouldScanRecordsInMemoryAndOnDiskInOnePass() throws Exception {
         JournalConfig config = TestJournal.config().hotTailLength(64 * 1024).build();
         try (TestJournal test = TestJournal.open(disk, config)) {
             for (int i = 0; i < 200; i++) {
@@ -349,12 +349,12 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldSayThatAWalkedRecordIsDamagedAndGoOnAppending() throws Exception {
+    void shouldReportACorruptRecordInAScanAndKeepAppending() throws Exception {
         JournalConfig config = TestJournal.config().build();
         try (TestJournal test = TestJournal.open(disk, config)) {
             appendSegments(test, 2);
             test.flushAndAwait();
-            // What was appended before leaves memory.
+            // Evicts the earlier records from memory.
             test.appendGroup(1);
             Entry damaged = test.appended.get(1);
             disk.open(SegmentHeader.fileName(0)).write(damaged.position() + 50, java.nio.ByteBuffer.allocate(8));

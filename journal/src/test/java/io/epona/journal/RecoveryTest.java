@@ -60,7 +60,7 @@ class RecoveryTest {
         return entries.stream().filter(entry -> entry.position() < end).toList();
     }
 
-    /** All positions but most of those in the long body, which are all alike. */
+    /** Skips most positions inside the long body, which are all equivalent. */
     private LongPredicate isWorthATry() {
         long start = entries.get(4).position() + 100;
         return position -> position < start || position > start + LONG_BODY - 200 || position % 997 == 0;
@@ -84,13 +84,13 @@ class RecoveryTest {
                     torn.put(FIRST, first);
                     torn.put(SECOND, Arrays.copyOf(second, length));
                 }
-                // A cut through the padding takes nothing away: what lies beyond the end of a file is zeros.
+                // Truncating inside padding loses nothing: bytes past the end of a file read as zeros.
                 assertOpensAndGoesOn(torn, completeAt(cut + paddingAt(cut)), "cut=" + cut);
             }
         }
     }
 
-    /** How much padding lies behind a position, if it is in the padding of a record. */
+    /** The padding that remains after a position, if that position is in a record's padding. */
     private long paddingAt(long position) {
         for (Entry entry : entries) {
             int length = RecordFormat.HEADER_LENGTH + entry.body().capacity();
@@ -115,7 +115,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldLoseNothingOfAClosedJournalUnnoticedWhicheverBitFlips() throws Exception {
+    void shouldLoseNothingSilentlyOnAnyBitFlipInAClosedJournal() throws Exception {
         SimulatedDisk written = writeSmallJournal(true);
         for (String name : List.of(FIRST, SECOND)) {
             int used = (int) (name.equals(FIRST) ? previousEnd(written) : lastGroupEnd() - TestJournal.SEGMENT_LENGTH);
@@ -139,7 +139,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldRecoverAWholePrefixOfAKilledJournalWhicheverBitFlips() throws Exception {
+    void shouldRecoverACompletePrefixOnAnyBitFlipInAKilledJournal() throws Exception {
         SimulatedDisk written = writeSmallJournal(false);
         long lastBatch = groupEnds.get(groupEnds.size() - 3) - TestJournal.SEGMENT_LENGTH;
         int used = (int) (lastGroupEnd() - TestJournal.SEGMENT_LENGTH);
@@ -149,7 +149,7 @@ class RecoveryTest {
         }
     }
 
-    /** @param expected what the journal holds, or null if it must be refused */
+    /** @param expected the journal's contents, or null if it must be rejected */
     private static void openFlipped(SimulatedDisk written, String name, int offset, List<Entry> expected)
             throws Exception {
         SimulatedDisk flipped = written.copy();
@@ -167,7 +167,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldSayWhereTheDamageIs() throws Exception {
+    void shouldReportTheLocationOfCorruption() throws Exception {
         SimulatedDisk written = writeSmallJournal(true);
         byte[] content = written.content(FIRST);
         long position = entries.get(1).position();
@@ -184,7 +184,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldRefuseALogWithAMissingSegment() throws Exception {
+    void shouldRejectALogWithAMissingSegment() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(LONG_BODY);
             journal.appendGroup(LONG_BODY);
@@ -198,7 +198,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldRefuseASegmentOfAnotherJournal() throws Exception {
+    void shouldRejectASegmentOfAnotherJournal() throws Exception {
         SimulatedDisk written = writeSmallJournal(true);
         SimulatedDisk other = new SimulatedDisk();
         try (TestJournal journal = TestJournal.open(other)) {
@@ -211,7 +211,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldRefuseAFormatItDoesNotKnow() throws Exception {
+    void shouldRejectAnUnknownFormat() throws Exception {
         SimulatedDisk written = writeSmallJournal(true);
         byte[] content = written.content(SECOND);
         content[14]++;
@@ -233,7 +233,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldNotRaiseTheDeadOfATornTail() throws Exception {
+    void shouldNotResurrectRecordsOfATornTail() throws Exception {
         TestJournal first = TestJournal.open(disk);
         first.appendGroup(100);
         first.flushAndAwait();
@@ -251,7 +251,7 @@ class RecoveryTest {
         assertEquals(
                 1,
                 torn.list().stream().filter(name -> name.endsWith(".set-aside")).count());
-        // A record of the length of the damaged one and its batch: what follows it then starts where it used to.
+        // This record and its batch are as long as the damaged record, so the next record starts at its old position.
         second.appendGroup(200 - RecordFormat.BATCH_LENGTH);
         second.flushAndAwait();
         SimulatedDisk killed = torn.copy();
@@ -261,7 +261,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldNotTakeACopyOfARecordForARecord() throws Exception {
+    void shouldNotMistakeACopyOfARecordForARecord() throws Exception {
         SimulatedDisk written = writeSmallJournal(false);
         byte[] content = written.content(SECOND);
         int end = (int) (lastGroupEnd() - TestJournal.SEGMENT_LENGTH);
@@ -273,7 +273,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldNotTakeARecordOfAnotherJournalForItsOwn() throws Exception {
+    void shouldNotAcceptARecordOfAnotherJournal() throws Exception {
         SimulatedDisk other = new SimulatedDisk();
         try (TestJournal longer = TestJournal.open(other)) {
             longer.appendGroup(10);
@@ -319,7 +319,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldHealAgainIfItCrashesWhileItHeals() throws Exception {
+    void shouldRepairAgainAfterACrashDuringRepair() throws Exception {
         TestJournal journal = TestJournal.open(disk);
         journal.appendGroup(100);
         journal.flushAndAwait();
@@ -360,7 +360,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldKeepSegmentsOfOtherLengths() throws Exception {
+    void shouldKeepSegmentsOfOtherSizes() throws Exception {
         List<Entry> all = new ArrayList<>();
         for (int length : new int[] {64 * 1024, 128 * 1024, 68 * 1024}) {
             JournalConfig config = TestJournal.config().segmentLength(length).build();

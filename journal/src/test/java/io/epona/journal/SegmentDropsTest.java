@@ -44,7 +44,7 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldLeaveWhatMaySoonBeWrittenOver() {
+    void shouldKeepSegmentsThatMaySoonBeRecycled() {
         assertTrue(drops.step(END, false) <= TimeUnit.SECONDS.toNanos(1));
 
         assertEquals(1, pool.recycledCount());
@@ -58,7 +58,7 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldRefillTheReserveAndDeleteTheRestAtOnceIfThatIsUrgent() {
+    void shouldRefillTheReserveAndDeleteTheRestAtOnceWhenUrgent() {
         drops.step(END, true);
 
         assertEquals(0, segmentCount());
@@ -67,7 +67,7 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldDeleteWhatHasWaitedInVain() throws IOException {
+    void shouldDeleteSegmentsNotRecycledInTime() throws IOException {
         SegmentDrops late = new SegmentDrops(disk, SEGMENT_LENGTH, 0, pool, position -> {}, Scheduling.THREADED);
         late.add(new SegmentDrops.Dropped(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
@@ -101,7 +101,7 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldNotLetMoreThanAFewWait() throws IOException {
+    void shouldLimitPendingDrops() throws IOException {
         for (int i = 3; i < 20; i++) {
             drop(i, System.nanoTime());
         }
@@ -112,7 +112,7 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldNotWriteOverWhatIsStillNeeded() {
+    void shouldNotOverwriteSegmentsStillInUse() {
         drops.refill(-1);
 
         assertEquals(3, segmentCount());

@@ -48,7 +48,7 @@ class SegmentJournalTest {
     }
 
     @Test
-    void shouldTellTheListenerHowFarAllIsDurable() throws Exception {
+    void shouldNotifyTheListenerOfTheDurablePosition() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(10);
             journal.appendGroup(20);
@@ -64,7 +64,7 @@ class SegmentJournalTest {
     }
 
     @Test
-    void shouldSyncOnTheThreadOfAnOwnerWhoWaits() throws Exception {
+    void shouldSyncOnTheThreadOfAWaitingOwner() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(10);
             assertTrue(journal.journal().flushHere(DurabilityLevel.FSYNC));
@@ -122,7 +122,7 @@ class SegmentJournalTest {
     }
 
     @Test
-    void shouldRefuseArgumentsOutOfRange() throws Exception {
+    void shouldRejectArgumentsOutOfRange() throws Exception {
         try (TestJournal test = TestJournal.open(disk)) {
             SegmentJournal journal = test.journal();
             assertThrows(IllegalArgumentException.class, () -> journal.claim(0, 0, 1));
@@ -180,7 +180,7 @@ class SegmentJournalTest {
     }
 
     @Test
-    void shouldReadOnInABlockThatWasNotFullWhenItWasReadFirst() throws Exception {
+    void shouldReadLaterAppendsToAPartiallyCachedBlock() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             for (int i = 0; i < 100; i++) {
                 journal.appendGroup(3_000);
@@ -214,7 +214,7 @@ class SegmentJournalTest {
     }
 
     @Test
-    void shouldLeaveARecordAloneThatIsBeingCopiedToTheEnd() throws Exception {
+    void shouldKeepARecordIntactWhileItIsCopiedToTheHead() throws Exception {
         JournalConfig config = TestJournal.config().hotTailLength(8192).build();
         try (TestJournal journal = TestJournal.open(disk, config)) {
             for (int i = 0; i < 100; i++) {
@@ -226,7 +226,7 @@ class SegmentJournalTest {
                 RecordView view = new RecordView();
                 journal.journal().read(entry.position(), view);
 
-                // Several, so that the buffer that holds it leaves memory meanwhile.
+                // Several copies, so that the source buffer is evicted in the meantime.
                 for (int copies = 0; copies < 1 + i % 10; copies++) {
                     journal.append(entry.body().array(), true);
                     assertEquals(entry, Entry.of(view));
@@ -255,7 +255,7 @@ class SegmentJournalTest {
     }
 
     @Test
-    void shouldSayWhenTooMuchWaitsForTheDisk() throws Exception {
+    void shouldSignalBackpressure() throws Exception {
         JournalConfig config = TestJournal.config().saturationLength(64 * 1024).build();
         try (TestJournal journal = TestJournal.open(disk, config)) {
             journal.appendGroup(40_000);

@@ -48,7 +48,7 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
         return test;
     }
 
-    /** What recovery finds on a disk, without starting a journal there. */
+    /** Returns what recovery finds on a disk, without starting a journal. */
     static List<Entry> recover(Disk disk) throws Exception {
         List<Entry> found = new ArrayList<>();
         new Recovery(disk, config().build(), view -> found.add(Entry.of(view)))
@@ -72,7 +72,7 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
         return position;
     }
 
-    /** A group of records of these lengths, with bytes of its own, none of which is zero. */
+    /** Appends a group of records of these lengths, each with distinct non-zero bytes. */
     void appendGroup(int... lengths) {
         for (int i = 0; i < lengths.length; i++) {
             byte[] body = new byte[lengths[i]];

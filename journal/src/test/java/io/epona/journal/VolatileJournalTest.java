@@ -29,7 +29,7 @@ class VolatileJournalTest {
     }
 
     @Test
-    void shouldCallCompleteGroupsDurableWhenFlushed() {
+    void shouldReportCompleteGroupsAsDurableOnFlush() {
         long first = append(10_000, true);
         long second = append(0, false);
         assertTrue(first >= journal.durablePosition());
@@ -47,14 +47,14 @@ class VolatileJournalTest {
     }
 
     @Test
-    void shouldGiveNothingBack() {
+    void shouldNotReturnAnyRecords() {
         long position = append(1, true);
 
         assertThrows(IllegalStateException.class, () -> journal.read(position, new RecordView()));
     }
 
     @Test
-    void shouldRefuseWrongUse() {
+    void shouldRejectMisuse() {
         assertThrows(IllegalArgumentException.class, () -> journal.claim(0, 0, 1));
         assertThrows(IllegalArgumentException.class, () -> journal.claim(32_768, 0, 1));
         assertThrows(IllegalArgumentException.class, () -> journal.claim(1, 65_536, 1));

@@ -20,7 +20,7 @@ class PerfArchitectureTest {
             .importPackages("io.epona.perf");
 
     @Test
-    void shouldKnowNoProvider() {
+    void shouldDependOnNoProvider() {
         classes()
                 .should()
                 .onlyDependOnClassesThat(resideInAPackage("io.epona.perf..")

@@ -20,7 +20,7 @@ public final class StartingJvm implements AutoCloseable {
         this.started = started;
     }
 
-    /** Runs a class of this class path, and waits until the other process is there. */
+    /** Runs a class from this class path and waits until its child process has started. */
     public static StartingJvm run(Class<?> mainClass, Path argument) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -39,7 +39,7 @@ public final class StartingJvm implements AutoCloseable {
         }
     }
 
-    /** Tells the JVM to end, and returns when both processes have. */
+    /** Terminates the JVM and waits until both processes have exited. */
     public void end() throws Exception {
         jvm.destroy();
         CompletableFuture.allOf(jvm.onExit(), started.onExit()).get(TIMEOUT_S, TimeUnit.SECONDS);

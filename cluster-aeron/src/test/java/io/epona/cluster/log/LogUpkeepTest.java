@@ -11,7 +11,7 @@ class LogUpkeepTest {
     private final LogUpkeep upkeep = new LogUpkeep(1_000, 100, List.of(250L, 500L));
 
     @Test
-    void shouldAskForASnapshotOnceForEachQuarterOfTheLog() {
+    void shouldRequestASnapshotForEachQuarterOfTheLog() {
         assertFalse(upkeep.takeDue(749));
         assertTrue(upkeep.takeDue(750));
         assertFalse(upkeep.takeDue(760));
@@ -31,7 +31,7 @@ class LogUpkeepTest {
     }
 
     @Test
-    void shouldKeepMoreButNotAllForAMemberThatCatchesUp() {
+    void shouldRetainABoundedExtraAmountForALaggingMember() {
         assertEquals(-1, upkeep.unneededBefore(4_249, 4_249, true));
         assertEquals(250, upkeep.unneededBefore(4_250, 4_250, true));
     }

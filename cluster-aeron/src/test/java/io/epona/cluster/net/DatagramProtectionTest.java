@@ -82,7 +82,7 @@ class DatagramProtectionTest {
     }
 
     @Test
-    void shouldDropWhatIsFromAStrangerOrForAnotherNode() {
+    void shouldDropDatagramsFromNonMembersOrForAnotherNode() {
         assertFalse(accepts(receiver, seal(new DatagramProtection(0, true), 1)));
         assertFalse(accepts(receiver, seal(new DatagramProtection(2, true), 1)));
         assertFalse(accepts(receiver, seal(sender, 2)));
@@ -90,7 +90,7 @@ class DatagramProtectionTest {
     }
 
     @Test
-    void shouldNotAcceptARecordingAfterARestartOrAnotherExchangeOfKeys() throws IOException {
+    void shouldRejectAReplayAfterARestartOrKeyExchange() throws IOException {
         byte[] recorded = seal(sender, 1);
         assertTrue(accepts(receiver, recorded));
         DatagramProtection restarted = new DatagramProtection(1, true);
@@ -104,7 +104,7 @@ class DatagramProtectionTest {
     }
 
     @Test
-    void shouldSendAndAcceptPlainDatagramsWhileAClusterIsSwitchedOver() throws IOException {
+    void shouldSendAndAcceptPlaintextDuringMigration() throws IOException {
         DatagramProtection optional = new DatagramProtection(2, false);
         giveKey(optional, receiver);
 

@@ -21,7 +21,7 @@ class ChannelFileTest {
     Path directory;
 
     @Test
-    void shouldWriteAndReadAllThoughTheSystemTakesLessAtATime() throws Exception {
+    void shouldCompleteShortReadsAndWrites() throws Exception {
         FileChannel whole = FileChannel.open(
                 directory.resolve("file"),
                 StandardOpenOption.CREATE,
@@ -40,7 +40,7 @@ class ChannelFileTest {
         }
     }
 
-    /** Reads and writes a few bytes of what it is asked for. */
+    /** Transfers only a few of the requested bytes per call. */
     private static final class ShortChannel extends FileChannel {
         private static final int LIMIT = 777;
 

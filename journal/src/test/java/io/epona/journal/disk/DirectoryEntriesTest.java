@@ -28,7 +28,7 @@ class DirectoryEntriesTest {
     }
 
     @Test
-    void shouldSyncEachDirectoryThatNamesANewOne() throws Exception {
+    void shouldSyncTheParentOfEachNewDirectory() throws Exception {
         entries.create(root.resolve("a/b/c"));
 
         assertTrue(Files.isDirectory(root.resolve("a/b/c")));
@@ -36,7 +36,7 @@ class DirectoryEntriesTest {
     }
 
     @Test
-    void shouldSyncWhatNamesADirectoryThatAKilledStartMade() throws Exception {
+    void shouldSyncTheParentOfADirectoryLeftByAKilledStart() throws Exception {
         Files.createDirectories(root.resolve("a/b"));
 
         entries.create(root.resolve("a/b"));
@@ -72,7 +72,7 @@ class DirectoryEntriesTest {
     }
 
     @Test
-    void shouldSyncADirectoryBeforeAndWhatNamesItAfterItIsRenamed() throws Exception {
+    void shouldSyncADirectoryBeforeARenameAndItsParentAfter() throws Exception {
         Path unfinished = Files.createDirectory(root.resolve("unfinished"));
 
         entries.rename(unfinished, root.resolve("journal"));

@@ -28,7 +28,7 @@ class PublishedPositionsTest {
     }
 
     @Test
-    void shouldPassOverWhatIsDone() {
+    void shouldSkipCompletedPositions() {
         published.add(110);
         published.add(120);
 
@@ -36,7 +36,7 @@ class PublishedPositionsTest {
     }
 
     @Test
-    void shouldNeverLoseTheLastOfVeryMany() {
+    void shouldNeverLoseTheLastOfManyPositions() {
         for (long position = 101; position <= 10_000; position++) {
             published.add(position);
         }

@@ -23,7 +23,7 @@ class SegmentReserveTest {
     }
 
     @Test
-    void shouldWriteNoZerosWhileTheNextSegmentToBeDroppedWillDo() {
+    void shouldNotPreallocateIfADroppedSegmentCanBeRecycled() {
         fill();
         pool.take();
 
@@ -35,7 +35,7 @@ class SegmentReserveTest {
     }
 
     @Test
-    void shouldWriteZerosAtOnceIfThereIsNoSpareLeft() {
+    void shouldPreallocateAtOnceIfNoSpareIsLeft() {
         fill();
         pool.take();
         reserve.step(false);

@@ -8,7 +8,7 @@ class DurationsTest {
     private final Durations times = new Durations();
 
     @Test
-    void shouldCountATimeAtTheFirstBoundThatIsNotShorter() {
+    void shouldCountADurationInTheFirstBucketThatFits() {
         times.add(times.boundNs(0) - 1);
         times.add(times.boundNs(0));
         times.add(times.boundNs(0) + 1);
@@ -19,7 +19,7 @@ class DurationsTest {
     }
 
     @Test
-    void shouldCountWhatTakesLongerThanAllBoundsAtTheEnd() {
+    void shouldCountOverlongDurationsInTheLastBucket() {
         int last = times.size() - 1;
 
         times.add(times.boundNs(last - 1) + 1);

@@ -74,7 +74,7 @@ class PerfCliTest {
     }
 
     @Test
-    void shouldRunAndWriteAllThereIsToKnow() throws Exception {
+    void shouldRunAndWriteAFullReport() throws Exception {
         Path json = directory.resolve("out/run.json");
 
         int code = perfOnBroker(
@@ -107,7 +107,7 @@ class PerfCliTest {
     }
 
     @Test
-    void shouldTellByItsExitCodeThatTheRateWasMissed() {
+    void shouldReportAMissedRateInTheExitCode() {
         int code = perfOnBroker(
                 "run",
                 "--rate",
@@ -123,7 +123,7 @@ class PerfCliTest {
     }
 
     @Test
-    void shouldSetUpNoBrokerThatRunsAlready() {
+    void shouldNotSetUpAnAlreadyRunningBroker() {
         for (String command : List.of("replay", "search")) {
             assertEquals(2, perf(command, "--url", broker.uri()), command);
         }
@@ -132,7 +132,7 @@ class PerfCliTest {
     }
 
     @Test
-    void shouldFindARateThatHolds() {
+    void shouldFindASustainableRate() {
         int code =
                 perfOnBroker("find-max", "--rate", "100", "--duration", "0.2", "--p99", "10000", "--precision", "1000");
 
@@ -141,7 +141,7 @@ class PerfCliTest {
     }
 
     @Test
-    void shouldMeasureTransactionsOfXa() throws Exception {
+    void shouldMeasureXaTransactions() throws Exception {
         Path json = directory.resolve("xa.json");
 
         int code = perfOnBroker(
@@ -153,13 +153,13 @@ class PerfCliTest {
     }
 
     @Test
-    void shouldSayThatAProviderHasNoXa() {
+    void shouldReportMissingXaSupport() {
         assertEquals(1, perf("run", "--provider", "rabbitmq", "--url", "amqp://127.0.0.1:1", "--xa"));
         assertTrue(err.toString().contains("has no XA"), err.toString());
     }
 
     @Test
-    void shouldSayInOneLineWhatIsWrong() {
+    void shouldPrintAOneLineError() {
         assertEquals(2, perf("run", "--producers", "0"));
         assertEquals(2, perf("run", "--nothing"));
         assertEquals(1, perf("run", "--provider", "nobody"));

@@ -24,7 +24,7 @@ class RateSearchTest {
     }
 
     @Test
-    void shouldGiveUpWhereNothingIsGood() {
+    void shouldStopIfNoRateIsSustainable() {
         RateSearch search = new RateSearch(1_000, 0.05);
         while (!search.isDone()) {
             search.report(false);

@@ -42,7 +42,7 @@ public class CodecJmh {
     private NioBuffer buffer;
     private byte[] encoded;
 
-    /** Makes the message and its bytes. */
+    /** Creates and encodes the message. */
     @Setup
     public void prepare() throws JMSException {
         buffer = NioBuffer.growable(bodyLength + 4096);
@@ -61,7 +61,7 @@ public class CodecJmh {
         return encoder.encode(message, buffer, 0);
     }
 
-    /** Decodes its headers; properties and body wait until they are asked for. */
+    /** Decodes the headers; properties and body are decoded lazily. */
     @Benchmark
     public EponaMessage decode() throws JMSException {
         return decoder.decode(encoded, 0, encoded.length, 1);

@@ -39,11 +39,11 @@ public class DispatchJmh {
     private static final long EVERYTHING = Long.MAX_VALUE;
     private static final int TRAITS = EntryTraits.of(1, false, 0);
 
-    /** How many consumers take turns. */
+    /** Number of round-robin consumers. */
     @Param({"1", "64"})
     private int consumers;
 
-    /** How many messages lie in the index behind those that are handed out. */
+    /** Number of messages in the index behind the delivered ones. */
     @Param({"0", "1000000"})
     private int backlog;
 
@@ -52,7 +52,7 @@ public class DispatchJmh {
     private long number;
     private long handedOut;
 
-    /** An index with consumers, and with its backlog. */
+    /** Creates an index with consumers and a backlog. */
     @Setup
     public void prepare() {
         queue = new MessageQueue(1, "orders", true, work -> {});
@@ -82,7 +82,7 @@ public class DispatchJmh {
         }
     }
 
-    /** A batch of messages comes and another goes. */
+    /** Enqueues one batch of messages and dequeues another. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public long handOut() {

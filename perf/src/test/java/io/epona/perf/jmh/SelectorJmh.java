@@ -34,7 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class SelectorJmh {
     private static final int CAPACITY = 4096;
 
-    /** From the simplest to one with all that costs. */
+    /** Selectors, from the simplest to the most expensive. */
     @Param({
         "part = 3",
         "customer = 'acme' AND amount BETWEEN 10 AND 100",
@@ -48,7 +48,7 @@ public class SelectorJmh {
     private Selector selector;
     private int length;
 
-    /** Parses the selector and encodes a message that it matches, or just does not. */
+    /** Parses the selector and encodes a message that matches it or narrowly misses. */
     @Setup
     public void prepare() throws JMSException, SelectorSyntaxException {
         message.setJMSDestination(new EponaQueue("orders"));

@@ -24,7 +24,7 @@ class CutterTest {
     private static final int GRACE_MS = 200;
 
     @Test
-    void shouldCountWhatWasRolledBackOnlyWhenItComesAgain() throws Exception {
+    void shouldCountRolledBackMessagesOnlyWhenRedelivered() throws Exception {
         Workload base = Workloads.of(0)
                 .with(new Sending(1, 500, 0, 5, true, 0))
                 .with(new Consuming(3, Acknowledge.TRANSACTED, 5, false, false))

@@ -14,7 +14,7 @@ import java.lang.reflect.Proxy;
 final class FaultyFactory {
     private FaultyFactory() {}
 
-    /** What becomes of a message on the way to the listener. */
+    /** A fault applied to a message before it reaches the listener. */
     interface Fault {
         void pass(Message message, MessageListener listener);
     }

@@ -89,7 +89,7 @@ class LoadRunTest extends BrokerTest {
     }
 
     @Test
-    void shouldMeasureWhatIsMeantToBeSentAfterTheWarmUpOnly() throws Exception {
+    void shouldMeasureOnlySendsScheduledAfterTheWarmUp() throws Exception {
         LoadOutcome outcome = run(Workloads.of(0)
                 .with(new Sending(1, 200, 0, 0, false, 0))
                 .with(new Span(500, 500, 0, false, 3_000))
@@ -111,7 +111,7 @@ class LoadRunTest extends BrokerTest {
                 .build());
 
         assertTrue(outcome.verification().isGood(), outcome.verification().text());
-        // Whatever a transaction that began in that second took to commit.
+        // Regardless of how long a transaction begun in that second took to commit.
         assertEquals(outcome.sends().getTotalCount(), outcome.rates().sentPerS());
     }
 

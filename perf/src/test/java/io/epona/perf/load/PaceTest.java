@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PaceTest {
     @Test
-    void shouldKeepTheScheduleOfOneWhoIsLate() {
+    void shouldKeepTheScheduleOfALateSender() {
         long startNs = System.nanoTime() - 1_000_000_000L;
         Pace pace = Pace.openLoop(startNs, startNs, 1_000);
 
@@ -17,7 +17,7 @@ class PaceTest {
     }
 
     @Test
-    void shouldLeaveOutWhatTheWarmUpHasNotSentByItsEnd() {
+    void shouldSkipSendsLeftOverFromTheWarmUp() {
         long startNs = System.nanoTime() - 2_000_000_000L;
         long measuredNs = startNs + 1_000_000_000L;
         Pace pace = Pace.openLoop(startNs, measuredNs, 1_000);
@@ -27,7 +27,7 @@ class PaceTest {
     }
 
     @Test
-    void shouldNotSendBeforeItsTime() {
+    void shouldNotSendAheadOfSchedule() {
         long startNs = System.nanoTime() + 20_000_000L;
 
         long intendedNs = Pace.openLoop(startNs, startNs, 1).awaitNext();
@@ -37,7 +37,7 @@ class PaceTest {
     }
 
     @Test
-    void shouldNotDriftAtRatesThatAreNoWholeNumberOfNanoseconds() {
+    void shouldNotDriftAtFractionalNanosecondIntervals() {
         long startNs = System.nanoTime() - 10_000_000_000L;
         Pace pace = Pace.openLoop(startNs, startNs, 30_000);
         long last = 0;
@@ -49,7 +49,7 @@ class PaceTest {
     }
 
     @Test
-    void shouldHurryOnlyUntilItsTime() {
+    void shouldCatchUpOnlyUntilTheDeadline() {
         long nowNs = System.nanoTime();
 
         assertEquals(

@@ -37,7 +37,7 @@ class PlantedFaultTest extends BrokerTest {
     }
 
     @Test
-    void shouldFindADoubledMessage() throws Exception {
+    void shouldFindADuplicateMessage() throws Exception {
         Verification found = runWith((message, listener) -> {
             listener.onMessage(message);
             if (count.incrementAndGet() == VICTIM) {
@@ -95,7 +95,7 @@ class PlantedFaultTest extends BrokerTest {
     }
 
     @Test
-    void shouldTellWhatAListenerThrew() throws Exception {
+    void shouldReportAListenerException() throws Exception {
         Verification found = runWith((message, listener) -> {
             listener.onMessage(count.incrementAndGet() == VICTIM ? null : message);
         });

@@ -53,7 +53,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindNothingWrongWithWhatIsShared() {
+    void shouldAcceptMessagesSharedAmongConsumers() {
         send(6);
         receive(first, 0, 3, 5);
         receive(second, 1, 2, 4);
@@ -63,7 +63,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindWhatIsLostAndNameIt() {
+    void shouldIdentifyLostMessages() {
         send(4);
         receive(first, 0, 3);
 
@@ -73,7 +73,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldNotMissWhatIsInDoubt() {
+    void shouldNotCountInDoubtMessagesAsLost() {
         send(3);
         ledger.inDoubt(1);
         receive(first, 0, 2);
@@ -83,7 +83,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindASecondCopyAtTheSameConsumer() {
+    void shouldFindADuplicateAtTheSameConsumer() {
         send(3);
         receive(first, 0, 1, 2, 1);
 
@@ -92,7 +92,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindASecondCopyAtAnotherConsumer() {
+    void shouldFindADuplicateAtAnotherConsumer() {
         send(3);
         receive(first, 0, 1, 2);
         receive(second, 1);
@@ -101,7 +101,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindWhatIsReordered() {
+    void shouldFindReorderedMessages() {
         send(3);
         receive(first, 0, 2, 1);
 
@@ -131,7 +131,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldExpectOfASelectorItsPartOnly() {
+    void shouldExpectOnlyMessagesThatMatchTheSelector() {
         use(Workloads.of(1).with(new Places(true, 1)).with(new Consuming(2, Acknowledge.AUTO, 1, true, true)));
         send(4);
         receive(first, 0, 2);
@@ -141,7 +141,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindWhatASelectorShouldHaveKeptBack() {
+    void shouldFindMessagesThatViolateTheSelector() {
         use(Workloads.of(1).with(new Places(true, 1)).with(new Consuming(2, Acknowledge.AUTO, 1, true, true)));
         send(2);
         receive(first, 0, 1);
@@ -151,7 +151,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldFindWhatComesFromAnotherQueue() {
+    void shouldFindMessagesFromAnotherQueue() {
         use(TWO_CONSUMERS.with(new Places(false, 2)));
         send(2);
         first.accept(0, 0, 0);
@@ -161,7 +161,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldTellOfGroupsThatWereSplit() {
+    void shouldReportSplitGroups() {
         use(TWO_CONSUMERS.with(new Content(Sizes.parse("100"), List.of(4), 2)));
         send(4);
         receive(first, 0, 1, 2);
@@ -172,7 +172,7 @@ class VerifierTest {
     }
 
     @Test
-    void shouldTakeAnUnknownProducerForDamage() {
+    void shouldTreatAnUnknownProducerAsCorruption() {
         send(1);
         receive(first, 0);
         first.accept(7, 0, 0);

@@ -19,7 +19,7 @@ class MachineTest {
     Path directory;
 
     @Test
-    void shouldMeasureAllLimitsAndLeaveNothing() throws Exception {
+    void shouldMeasureAllLimitsAndCleanUp() throws Exception {
         Limits limits = new Limits(directory, 20);
 
         assertTrue(limits.sync(1024).getTotalCount() > 0);
@@ -48,7 +48,7 @@ class MachineTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void shouldReadWhatAProcessUses() throws Exception {
+    void shouldReadProcessResourceUsage() throws Exception {
         ProcessUsage usage = ProcessUsage.of(ProcessHandle.current().pid());
 
         assertTrue(usage.cpuNs() > 0);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class BeanFactory implements ConnectionFactory {
     private final Map<String, Object> set = new TreeMap<>();
 
-    /** What has been set. */
+    /** The properties set so far. */
     Map<String, Object> set() {
         return set;
     }
@@ -25,7 +25,7 @@ public final class BeanFactory implements ConnectionFactory {
         set.put("prefetch", prefetch);
     }
 
-    /** A truth value. */
+    /** A boolean. */
     public void setAsync(boolean isAsync) {
         set.put("async", isAsync);
     }

@@ -27,7 +27,7 @@ class FactorySpecTest {
     }
 
     @Test
-    void shouldGiveTheUrlToTheConstructor() throws Exception {
+    void shouldPassTheUrlToTheConstructor() throws Exception {
         ConnectionFactory factory = FactorySpec.of(
                         List.of(), EponaConnectionFactory.class.getName(), "epona://127.0.0.1:1")
                 .create();
@@ -38,7 +38,7 @@ class FactorySpecTest {
     }
 
     @Test
-    void shouldGiveUrlAndPropertiesToSetters() throws Exception {
+    void shouldPassUrlAndPropertiesToSetters() throws Exception {
         FactorySpec spec = new FactorySpec(
                 List.of(), BEAN, "x://host", Map.of("prefetch", "7", "async", "true", "imqAddressList", "y"), null);
 
@@ -60,7 +60,7 @@ class FactorySpecTest {
     }
 
     @Test
-    void shouldSayWhatIsMissing() {
+    void shouldReportWhatIsMissing() {
         fails("class=x.Y", new FactorySpec(List.of(), "x.Y", null, Map.of(), null));
         fails("class=java.lang.Object", new FactorySpec(List.of(), "java.lang.Object", null, Map.of(), null));
         fails("setters=", new FactorySpec(List.of(), "java.lang.Object", "x", Map.of(), null));
@@ -74,7 +74,7 @@ class FactorySpecTest {
     }
 
     @Test
-    void shouldLoadAProviderApartFromTheHarness() throws Exception {
+    void shouldIsolateAProviderFromTheHarness() throws Exception {
         List<Path> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
                 .toList();
@@ -95,7 +95,7 @@ class FactorySpecTest {
     }
 
     @Test
-    void shouldNameTheProvidersThatItKnows() {
+    void shouldListTheKnownProviders() {
         ProviderException e = assertThrows(ProviderException.class, () -> Presets.named("x"));
 
         assertTrue(e.getMessage().contains("known=epona,epona-cluster,artemis,artemis-best"), e.getMessage());

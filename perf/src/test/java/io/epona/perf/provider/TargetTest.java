@@ -34,7 +34,7 @@ class TargetTest {
         }
     }
 
-    /** The broker of the class path. */
+    /** The broker on the class path. */
     private static final class OfClassPath implements Preset {
         @Override
         public String name() {
@@ -72,7 +72,7 @@ class TargetTest {
         }
     }
 
-    /** Starts the broker in a directory, tells its process id, and waits. */
+    /** Starts the broker in a directory, prints its process id, and waits. */
     static final class Starter {
         public static void main(String[] args) throws Exception {
             ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
@@ -83,7 +83,7 @@ class TargetTest {
     }
 
     @Test
-    void shouldLeaveNeitherBrokerNorFilesIfItIsToldToEnd() throws Exception {
+    void shouldRemoveBrokerAndFilesOnTermination() throws Exception {
         try (StartingJvm starter = StartingJvm.run(Starter.class, directory)) {
             assertEquals(1, countFiles());
 

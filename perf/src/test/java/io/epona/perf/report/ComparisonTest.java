@@ -31,7 +31,7 @@ class ComparisonTest {
     }
 
     @Test
-    void shouldLeaveOutWhatNoneHas() {
+    void shouldOmitFiguresThatNoResultHas() {
         assertFalse(Comparison.table(List.of(baseline, other)).text().contains("drained"));
     }
 
@@ -44,7 +44,7 @@ class ComparisonTest {
     }
 
     @Test
-    void shouldDrawWellFormedPicturesInOneFile() throws Exception {
+    void shouldDrawWellFormedChartsInOneFile() throws Exception {
         String page = HtmlReport.page(List.of(baseline, other, Results.of("empty", 5)));
 
         int pictures = 0;

@@ -27,7 +27,7 @@ class RunResultTest {
     }
 
     @Test
-    void shouldRefuseOtherFiles() {
+    void shouldRejectOtherFiles() {
         assertThrows(
                 IllegalArgumentException.class, () -> RunResult.of(new Fields("x.json", Map.of("format", "other/1"))));
         IllegalArgumentException e = assertThrows(
@@ -56,7 +56,7 @@ class RunResultTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong() {
+    void shouldDescribeTheError() {
         Verification bad =
                 new Verification(10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
 

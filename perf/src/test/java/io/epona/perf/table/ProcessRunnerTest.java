@@ -11,7 +11,7 @@ class ProcessRunnerTest {
     @TempDir
     Path directory;
 
-    /** Runs {@link Endless} and tells its process id. */
+    /** Runs {@link Endless} and prints its process id. */
     static final class Starter {
         public static void main(String[] args) throws Exception {
             new ProcessRunner(Endless.class.getName())
@@ -26,7 +26,7 @@ class ProcessRunnerTest {
     }
 
     @Test
-    void shouldEndWhatItHasStartedIfItIsToldToEnd() throws Exception {
+    void shouldStopChildProcessesOnTermination() throws Exception {
         try (StartingJvm starter = StartingJvm.run(Starter.class, directory.resolve("result.json"))) {
             starter.end();
         }

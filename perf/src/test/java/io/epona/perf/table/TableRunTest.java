@@ -19,7 +19,7 @@ class TableRunTest {
 
     private final List<List<String>> commands = new CopyOnWriteArrayList<>();
 
-    /** Figures that each run has, by provider; a second run of the same has twice as much. */
+    /** Each run's figures, by provider. A provider's second run reports twice as much. */
     private final Map<String, Double> figures = Map.of("epona", 400.0, "peer", 100.0, "other", 300.0);
 
     private String run(List<String> rows, int rounds, Map<String, Double> rates, String mark) throws Exception {
@@ -71,7 +71,7 @@ class TableRunTest {
     }
 
     @Test
-    void shouldLetAnotherOneGoFirstInEachRound() throws Exception {
+    void shouldRotateTheOrderInEachRound() throws Exception {
         run(List.of("2"), 2, Map.of(), "");
 
         assertEquals(
@@ -80,7 +80,7 @@ class TableRunTest {
     }
 
     @Test
-    void shouldCountRatesOfTheirOwnTimeWhereContendersTakeTurns() throws Exception {
+    void shouldComputeRatesFromActiveTimeWhenContendersAlternate() throws Exception {
         String table = run(List.of("2", "6"), 1, Map.of("6", 1.0), "", true);
 
         assertTrue(line(table, "| 2 |", "| peer |").contains("| 1,200 | peer | 300 | 4.00 x |"), table);
@@ -93,7 +93,7 @@ class TableRunTest {
     }
 
     @Test
-    void shouldNotGiveLatenciesOfManyWhoWaitedForTheirTurn() throws Exception {
+    void shouldOmitLatenciesDominatedByWaitingForATurn() throws Exception {
         assertTrue(line(run(List.of("1"), 1, Map.of(), "", true), "send p99", "| peer |")
                 .contains("4.00 x"));
         assertTrue(line(run(List.of("3"), 1, Map.of(), "", true), "send p99", "| peer |")
@@ -158,7 +158,7 @@ class TableRunTest {
     }
 
     @Test
-    void shouldNameTheRowsThereAre() {
+    void shouldListTheAvailableRows() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> run(List.of("99"), 1, Map.of(), ""));
 
@@ -169,7 +169,7 @@ class TableRunTest {
     }
 
     @Test
-    void shouldTakeTheMiddleOfAnEvenNumberOfRuns() {
+    void shouldComputeTheMedianOfAnEvenNumberOfRuns() {
         List<Sample> samples =
                 List.of(new Sample(Map.of("x", 4.0), ""), new Sample(Map.of("x", 1.0), ""), Sample.failed("no result"));
 

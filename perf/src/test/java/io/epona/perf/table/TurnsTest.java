@@ -16,7 +16,7 @@ class TurnsTest {
     @TempDir
     Path directory;
 
-    /** Appends a character to a file again and again, in a process that it has started. */
+    /** Starts a process whose child repeatedly appends a character to a file. */
     private Process start(Path file) throws Exception {
         String loop = "sh -c 'while [ ! -e " + directory.resolve("end") + " ]; do printf x >> " + file
                 + "; sleep 0.01; done'; true";
@@ -24,7 +24,7 @@ class TurnsTest {
     }
 
     @Test
-    void shouldLetOneRunWhileTheOtherStandsStill() throws Exception {
+    void shouldRunOneProcessWhileTheOtherIsPaused() throws Exception {
         List<Path> files = List.of(directory.resolve("a"), directory.resolve("b"));
         List<Process> processes = new ArrayList<>();
         try (Turns turns = new Turns(files.size())) {

@@ -16,7 +16,7 @@ class SizesTest {
     private final Random random = new Random(1);
 
     @Test
-    void shouldAlwaysTakeTheOneLength() {
+    void shouldAlwaysUseAFixedSize() {
         Sizes sizes = Sizes.parse("1024");
 
         assertTrue(IntStream.range(0, 100).allMatch(i -> sizes.next(random) == 1024));
@@ -34,7 +34,7 @@ class SizesTest {
     }
 
     @Test
-    void shouldWeighLengths() {
+    void shouldApplySizeWeights() {
         Map<Integer, Long> counts = counts(Sizes.parse("200:90,64k:10"), 10_000);
 
         assertEquals(10_000, counts.get(200) + counts.get(65_536));
@@ -42,7 +42,7 @@ class SizesTest {
     }
 
     @Test
-    void shouldWeighAlikeWhatHasNoWeight() {
+    void shouldDefaultToEqualWeights() {
         Map<Integer, Long> counts = counts(Sizes.parse("100,200"), 10_000);
 
         assertEquals(5_000, counts.get(100), 300, counts.toString());
@@ -50,12 +50,12 @@ class SizesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "x", "39", "200-100", "100:0", "100:", "1073741825", "-5", "100,,200", "9999999k"})
-    void shouldRefuseWhatIsNoDistribution(String text) {
+    void shouldRejectAnInvalidDistribution(String text) {
         assertThrows(RuntimeException.class, () -> Sizes.parse(text));
     }
 
     @Test
-    void shouldTakeTheShortestBodyThatCanBeVerified() {
+    void shouldAcceptTheSmallestVerifiableBody() {
         assertEquals(40, Sizes.parse("40").next(random));
     }
 

@@ -22,7 +22,7 @@ class WorkloadTest {
     }
 
     @Test
-    void shouldRefuseWhatDoesNotGoTogether() {
+    void shouldRejectIncompatibleSettings() {
         refuses(
                 "topic=true",
                 () -> Workloads.of(1)
@@ -50,7 +50,7 @@ class WorkloadTest {
     }
 
     @Test
-    void shouldCutOnlyConsumersThatLearnWhatTheyHaveConsumed() {
+    void shouldDisconnectOnlyConsumersWithConfirmedConsumption() {
         Workload base = Workloads.of(1).build();
         refuses(
                 "cut-every=1 xa=false topic=false ack=AUTO",

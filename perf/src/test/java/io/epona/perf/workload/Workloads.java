@@ -21,32 +21,32 @@ public record Workloads(Sending sending, Consuming consuming, Places places, Con
         return new Workload(sending, consuming, places, content, span, isXa, 0);
     }
 
-    /** Another way of sending. */
+    /** Replaces the producer settings. */
     public Workloads with(Sending other) {
         return new Workloads(other, consuming, places, content, span, isXa);
     }
 
-    /** Another way of receiving. */
+    /** Replaces the consumer settings. */
     public Workloads with(Consuming other) {
         return new Workloads(sending, other, places, content, span, isXa);
     }
 
-    /** Other destinations. */
+    /** Replaces the destinations. */
     public Workloads with(Places other) {
         return new Workloads(sending, consuming, other, content, span, isXa);
     }
 
-    /** Other messages. */
+    /** Replaces the message content. */
     public Workloads with(Content other) {
         return new Workloads(sending, consuming, places, other, span, isXa);
     }
 
-    /** Another span. */
+    /** Replaces the span. */
     public Workloads with(Span other) {
         return new Workloads(sending, consuming, places, content, other, isXa);
     }
 
-    /** Transactions of so many messages on both sides, which are branches of XA. */
+    /** Uses XA transactions of this many messages for both producers and consumers. */
     public Workloads xa(int batch) {
         return new Workloads(
                 new Sending(1, 0, 0, batch, true, 0),
