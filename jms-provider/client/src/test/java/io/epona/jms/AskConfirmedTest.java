@@ -44,7 +44,7 @@ class AskConfirmedTest {
         connection.start();
     }
 
-    /** Receives messages, each of which is acknowledged in a frame of its own. */
+    /** Receives messages, acknowledging each in a separate frame. */
     private void receive(int count) throws JMSException {
         for (int id = 1; id <= count; id++) {
             broker.deliver(1, id);
@@ -53,14 +53,14 @@ class AskConfirmedTest {
         }
     }
 
-    /** Waits until the broker has dealt with a frame, and the client with the answer. */
+    /** Waits until the broker has processed a frame and the client has processed the response. */
     private void awaitDealtWith(String frame) throws JMSException {
         broker.await(frame);
         connection.createSession().close();
     }
 
     @Test
-    void shouldAskForManyTogether() throws JMSException {
+    void shouldRequestConfirmationsInBatches() throws JMSException {
         consume(Session.AUTO_ACKNOWLEDGE);
         long startNs = System.nanoTime();
 
@@ -73,7 +73,7 @@ class AskConfirmedTest {
     }
 
     @Test
-    void shouldAskWhenNothingFollows() throws JMSException {
+    void shouldRequestConfirmationWhenIdle() throws JMSException {
         consume(Session.AUTO_ACKNOWLEDGE);
 
         receive(1);
@@ -98,7 +98,7 @@ class AskConfirmedTest {
     }
 
     @Test
-    void shouldAskAgainWhenTheConnectionWasLost() throws Exception {
+    void shouldRepeatTheRequestAfterAConnectionLoss() throws Exception {
         consume(Session.AUTO_ACKNOWLEDGE);
         broker.ignore(AcknowledgeDecoder.TEMPLATE_ID);
         receive(1);

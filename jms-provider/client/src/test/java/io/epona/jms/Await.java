@@ -27,7 +27,7 @@ public final class Await {
         }
     }
 
-    /** As {@link #start}, and waits until the call does. */
+    /** Like {@link #start}, but waits until the call blocks. */
     static <T> CompletableFuture<T> startBlocked(Callable<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Thread thread = thread(call, result);
@@ -37,7 +37,7 @@ public final class Await {
         return result;
     }
 
-    /** Runs a call on a thread of its own. */
+    /** Runs a call on a new thread. */
     static <T> CompletableFuture<T> start(Callable<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         thread(call, result);
@@ -57,7 +57,7 @@ public final class Await {
         return thread;
     }
 
-    /** What a call returns, or its exception. */
+    /** Returns the call's result or throws its exception. */
     public static <T> T result(CompletableFuture<T> call) throws Exception {
         try {
             return call.get(DEADLINE_MS, TimeUnit.MILLISECONDS);

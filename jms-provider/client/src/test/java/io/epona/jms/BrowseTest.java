@@ -48,7 +48,7 @@ class BrowseTest {
     }
 
     @Test
-    void shouldAskWhereTheLastAnswerEndedUntilOneIsComplete() throws JMSException {
+    void shouldRequestPagesUntilTheLastOne() throws JMSException {
         try (Connection connection = connect("prefetchMessages=2")) {
             answer(true, false);
             answer(true, false, 1, 2);
@@ -70,7 +70,7 @@ class BrowseTest {
     }
 
     @Test
-    void shouldShowNothingTwiceWhenAnAnswerIsCutOff() throws Exception {
+    void shouldNotRepeatMessagesAfterATruncatedResponse() throws Exception {
         try (Connection connection = connect("prefetchMessages=3")) {
             answer(true, false);
             answer(true, false, 1);
@@ -94,7 +94,7 @@ class BrowseTest {
     }
 
     @Test
-    void shouldSayWhyABrowserOrAConsumerIsRefused() throws JMSException {
+    void shouldReportWhyABrowserOrConsumerIsRejected() throws JMSException {
         broker.refuse(OpenConsumerDecoder.TEMPLATE_ID, ErrorCode.INVALID_SELECTOR);
         broker.refuse(BrowseDecoder.TEMPLATE_ID, ErrorCode.INVALID_SELECTOR);
         try (Connection connection = connect("clientId=c")) {
@@ -113,7 +113,7 @@ class BrowseTest {
     }
 
     @Test
-    void shouldEndWhenTheConnectionFailsForGood() throws Exception {
+    void shouldEndWhenTheConnectionFailsPermanently() throws Exception {
         try (Connection connection = connect("prefetchMessages=1&resumeTimeoutMs=1")) {
             answer(true, false);
             answer(true, false, 1);

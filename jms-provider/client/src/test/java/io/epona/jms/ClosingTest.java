@@ -41,7 +41,7 @@ class ClosingTest {
     private Session session;
     private MessageConsumer consumer;
 
-    /** What a test calls. */
+    /** The action under test. */
     private interface Call {
         void run() throws JMSException;
     }
@@ -107,7 +107,7 @@ class ClosingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consumer", "session", "connection"})
-    void shouldEndAReceiveThatWaitsInAListener(String what) throws Exception {
+    void shouldUnblockAReceiveInAListener(String what) throws Exception {
         MessageConsumer replies = session.createConsumer(REPLIES);
         listen(() -> receive(replies));
 
@@ -118,7 +118,7 @@ class ClosingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consumer", "session", "connection"})
-    void shouldEndAReceiveThatWaitsInAListenerOfAnotherSession(String what) throws Exception {
+    void shouldUnblockAReceiveInAListenerOfAnotherSession(String what) throws Exception {
         MessageConsumer replies = connection.createSession().createConsumer(REPLIES);
         listen(() -> receive(replies));
 
@@ -129,7 +129,7 @@ class ClosingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consumer", "session", "connection"})
-    void shouldEndAReceiveThatAListenerBeginsLater(String what) throws Exception {
+    void shouldUnblockAReceiveThatAListenerStartsLater(String what) throws Exception {
         MessageConsumer replies = session.createConsumer(REPLIES);
         listen(() -> {
             awaitGo();
@@ -221,7 +221,7 @@ class ClosingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consumer", "session", "connection"})
-    void shouldEndAReceiveOfAnotherThread(String what) throws Exception {
+    void shouldUnblockAReceiveOnAnotherThread(String what) throws Exception {
         connection.start();
         CompletableFuture<Message> receive = Await.startBlocked(consumer::receive);
 
@@ -253,7 +253,7 @@ class ClosingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consumer", "session", "connection"})
-    void shouldCloseInGoodOrderWhenInterrupted(String what) throws Exception {
+    void shouldCloseGracefullyWhenInterrupted(String what) throws Exception {
         connection.start();
         broker.deliver(1, 1);
         assertEquals("m1", ((TextMessage) consumer.receive(Await.DEADLINE_MS)).getText());

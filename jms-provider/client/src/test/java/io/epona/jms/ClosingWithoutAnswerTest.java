@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @ExpectsBackgroundFailure("wait timed out:")
 class ClosingWithoutAnswerTest {
     private static final Queue ORDERS = new EponaQueue("orders");
-    /** So many that a close could not wait for each of them. */
+    /** Too many for close to wait for each in turn. */
     private static final int SESSIONS = 100;
 
     private final FakeBroker broker = new FakeBroker();
@@ -95,7 +95,7 @@ class ClosingWithoutAnswerTest {
     }
 
     @Test
-    void shouldTellCompletionListenersOfAllSessionsBeforeItReturns() throws Exception {
+    void shouldNotifyCompletionListenersOfAllSessionsBeforeReturning() throws Exception {
         open("requestTimeoutMs=300");
         broker.ignore(SendDecoder.TEMPLATE_ID);
         for (int i = 0; i < SESSIONS; i++) {
@@ -113,7 +113,7 @@ class ClosingWithoutAnswerTest {
     }
 
     @Test
-    void shouldTellCompletionListenersBeforeAProducerIsClosed() throws Exception {
+    void shouldNotifyCompletionListenersBeforeAProducerIsClosed() throws Exception {
         open("requestTimeoutMs=50");
         broker.ignore(SendDecoder.TEMPLATE_ID);
         Session session = connection.createSession();
@@ -126,7 +126,7 @@ class ClosingWithoutAnswerTest {
     }
 
     @Test
-    void shouldLetACompletionListenerThatSendsAgainComeToAnEnd() throws Exception {
+    void shouldTerminateACompletionListenerThatKeepsSending() throws Exception {
         open("requestTimeoutMs=50");
         broker.ignore(SendDecoder.TEMPLATE_ID);
         Session session = connection.createSession();
@@ -150,7 +150,7 @@ class ClosingWithoutAnswerTest {
     }
 
     @Test
-    void shouldCloseAContextOnceTheTimeHasPassed() throws Exception {
+    void shouldCloseAContextAfterTheTimeout() throws Exception {
         JMSContext context = new EponaConnectionFactory(broker.uri("requestTimeoutMs=50")).createContext();
         broker.ignore(AcknowledgeDecoder.TEMPLATE_ID).ignore(CloseSessionDecoder.TEMPLATE_ID);
         var consumer = context.createConsumer(ORDERS);
@@ -275,7 +275,7 @@ class ClosingWithoutAnswerTest {
     }
 
     @Test
-    void shouldGoOnClosingASessionOnTheNextLink() throws Exception {
+    void shouldFinishClosingASessionAfterReconnect() throws Exception {
         open("connectTimeoutMs=5000");
         Session session = connection.createSession();
         MessageConsumer consumer = session.createConsumer(ORDERS);

@@ -51,7 +51,7 @@ class ConnectionTest {
     }
 
     @Test
-    void shouldRefuseEverythingAfterClose() throws JMSException {
+    void shouldRejectEverythingAfterClose() throws JMSException {
         Connection connection = factory.createConnection();
         Session session = connection.createSession();
         MessageProducer producer = session.createProducer(NEWS);
@@ -152,7 +152,7 @@ class ConnectionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Protocol.MIN_VERSION - 1, Protocol.VERSION + 1})
-    void shouldRefuseABrokerOfAVersionThatItDoesNotKnow(int version) {
+    void shouldRejectAnUnknownBrokerVersion(int version) {
         broker.protocolVersion = version;
 
         JMSException e = assertThrows(
@@ -165,7 +165,7 @@ class ConnectionTest {
     }
 
     @Test
-    void shouldRefuseTheOtherDomain() throws JMSException {
+    void shouldRejectTheWrongMessagingDomain() throws JMSException {
         try (QueueConnection queues = factory.createQueueConnection()) {
             QueueSession session = queues.createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
             assertThrows(IllegalStateException.class, () -> session.createTopic("t"));
@@ -204,7 +204,7 @@ class ConnectionTest {
     }
 
     @Test
-    void shouldRefuseDestinationsThatAreNotItsOwn() throws JMSException {
+    void shouldRejectForeignDestinations() throws JMSException {
         try (Connection connection = factory.createConnection()) {
             Session session = connection.createSession();
             Topic foreign = () -> "foreign";
@@ -265,7 +265,7 @@ class ConnectionTest {
     }
 
     @Test
-    void shouldRefuseClientIdsThatNobodyCanShow() throws JMSException {
+    void shouldRejectUnprintableClientIds() throws JMSException {
         for (String clientId : new String[] {null, "", "x".repeat(1025), "\u00e4".repeat(513), "a\u0000b", "a\uD800"}) {
             try (Connection connection = factory.createConnection()) {
                 assertThrows(InvalidClientIDException.class, () -> connection.setClientID(clientId));
@@ -278,7 +278,7 @@ class ConnectionTest {
     }
 
     @Test
-    void shouldRefuseNamesThatNoSubscriptionCanHave() throws JMSException {
+    void shouldRejectInvalidSubscriptionNames() throws JMSException {
         try (Connection connection = new EponaConnectionFactory(broker.uri("clientId=c")).createConnection()) {
             Session session = connection.createSession();
             for (String name : new String[] {null, "", "x".repeat(1025), "a\uD800"}) {

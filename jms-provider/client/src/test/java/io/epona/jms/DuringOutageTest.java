@@ -40,7 +40,7 @@ class DuringOutageTest {
     }
 
     @Test
-    void shouldTellWhetherItIsConnected() throws Exception {
+    void shouldReportWhetherItIsConnected() throws Exception {
         assertTrue(EponaJms.isConnected(connection));
         cut();
         assertFalse(EponaJms.isConnected(connection));

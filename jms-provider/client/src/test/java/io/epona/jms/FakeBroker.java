@@ -46,43 +46,39 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * told not to answer a kind of frame. It takes one connection at a time.
  */
 public final class FakeBroker implements AutoCloseable {
-    /** What a broker knows of a session that is opened. */
+    /** The broker's state for a session that is being opened. */
     record SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {}
 
-    /**
-     * Some messages of a queue, by their numbers.
-     *
-     * @param isWhole whether what comes after the messages, and says where they end, comes too
-     */
+    /** A page of browsed messages, by message number. @@ */
     record BrowseAnswer(boolean isWhole, boolean isComplete, long... messageNumbers) {}
 
-    /** A message on its way. */
+    /** A delivery to send to the client. */
     record FakeDelivery(long consumer, long id, long messageNumber, int count, boolean isPersistent, byte[] message) {}
 
     final List<String> frames = new CopyOnWriteArrayList<>();
     volatile SessionAnswer session = new SessionAnswer(0, 1_000_000, Map.of());
     volatile List<Long> refusedDeliveries = List.of();
-    /** Whether it says that others could have what a consumer held which is opened again. */
+    /** Whether to report that the reservation of a reopened consumer's unacknowledged messages has expired. */
     volatile boolean hasHoldEnded;
-    /** What it does before it says that there is nothing more for a consumer. */
+    /** Runs before the broker reports that a consumer has no more messages. */
     volatile Runnable beforeLook = () -> {};
 
     volatile long runId = 1;
     volatile int heartbeatMs = 10_000;
     volatile int protocolVersion = Protocol.VERSION;
-    /** The answers to requests to browse, in turn. */
+    /** Responses to browse requests, in order. */
     final Queue<BrowseAnswer> browseAnswers = new ConcurrentLinkedQueue<>();
-    /** How a greeting is refused; null to welcome. */
+    /** The error with which to reject the handshake; null to accept it. */
     volatile ErrorCode helloRefusal;
 
     private final Set<Integer> unanswered = ConcurrentHashMap.newKeySet();
-    /** Guarded by the deferred answers, as answering is. */
+    /** Guarded by the deferred responses, as is responding. */
     private final Set<Integer> deferred = new HashSet<>();
 
     private final Queue<Runnable> deferredAnswers = new ArrayDeque<>();
     private final Map<Integer, ErrorCode> refused = new ConcurrentHashMap<>();
     private final ServerSocket server;
-    /** Of the consumer that is being opened. */
+    /** Request id of the consumer being opened. */
     private long openRequest;
 
     private long heldMore;
@@ -113,7 +109,7 @@ public final class FakeBroker implements AutoCloseable {
         return peer;
     }
 
-    /** Notes frames of this template, and leaves them without an answer. */
+    /** Records frames of this template without responding. */
     FakeBroker ignore(int templateId) {
         unanswered.add(templateId);
         return this;
@@ -124,7 +120,7 @@ public final class FakeBroker implements AutoCloseable {
         return this;
     }
 
-    /** Answers frames of this template no sooner than {@link #answerDeferred} is called. */
+    /** Defers responses to frames of this template until {@link #answerDeferred} is called. */
     FakeBroker defer(int templateId) {
         synchronized (deferredAnswers) {
             deferred.add(templateId);
@@ -141,7 +137,7 @@ public final class FakeBroker implements AutoCloseable {
         }
     }
 
-    /** Answers requests of this template with a code. */
+    /** Rejects requests of this template with an error code. */
     FakeBroker refuse(int templateId, ErrorCode code) {
         refused.put(templateId, code);
         return this;
@@ -161,7 +157,7 @@ public final class FakeBroker implements AutoCloseable {
                 .toList();
     }
 
-    /** Ends the present socket once the client has read what was written, and forgets the frames so far. */
+    /** Closes the current socket once the client has read everything written, and clears the recorded frames. */
     void cut() {
         isCutting = true;
         peer.endOutput();
@@ -205,7 +201,7 @@ public final class FakeBroker implements AutoCloseable {
         try {
             serve(accepted);
         } catch (UncheckedIOException e) {
-            // The client's last frames came when it could not be answered any more.
+            // The client's last frames arrived too late for a response.
             frames.add("unanswered");
         } finally {
             accepted.cut();
@@ -219,7 +215,7 @@ public final class FakeBroker implements AutoCloseable {
     private void serve(FakePeer from) {
         for (NioBuffer frame = from.read(); frame != null; frame = from.read()) {
             int template = new MessageHeaderDecoder().wrap(frame, 0).templateId();
-            // Before the test sees the frame: what it then says is for the next ones.
+            // Decide before the test sees the frame, so that its later changes apply only to later frames.
             boolean isAnswered = !unanswered.contains(template);
             frames.add(FrameText.of(frame));
             NioBuffer received = frame;
@@ -279,7 +275,7 @@ public final class FakeBroker implements AutoCloseable {
         }
     }
 
-    /** What is refused it tells before it knows all. */
+    /** Reports rejected deliveries before it has received the whole list. */
     private void hold(FakePeer to, HeldMoreDecoder more) {
         heldMore -= more.held().count();
         if (heldMore == 0) {
@@ -324,7 +320,7 @@ public final class FakeBroker implements AutoCloseable {
                 || template == DeleteTemporaryDecoder.TEMPLATE_ID
                 || template == UnsubscribeDecoder.TEMPLATE_ID;
         if (isRequest) {
-            // Every request starts with its number.
+            // Every request starts with its id.
             long request = Integer.toUnsignedLong(frame.getInt(Protocol.HEADER_LENGTH));
             if (!isRefused(to, template, request)) {
                 to.response(request, 0, "");
@@ -340,7 +336,7 @@ public final class FakeBroker implements AutoCloseable {
         return code != null;
     }
 
-    /** Listens no more, so that nobody can connect again. */
+    /** Stops listening, so that clients cannot reconnect. */
     @Override
     public void close() throws IOException {
         server.close();

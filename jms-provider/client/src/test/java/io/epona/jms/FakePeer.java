@@ -39,7 +39,7 @@ final class FakePeer {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /** The next frame, null at the end. */
+    /** Returns the next frame, or null at end of stream. */
     NioBuffer read() {
         try {
             byte[] frame = new byte[Integer.reverseBytes(in.readInt())];
@@ -50,7 +50,7 @@ final class FakePeer {
         } catch (EOFException e) {
             return null;
         } catch (IOException e) {
-            // The test, or the client, has cut the socket.
+            // The test or the client closed the socket.
             return null;
         }
     }
@@ -65,7 +65,7 @@ final class FakePeer {
         }
     }
 
-    /** Lets the client read to the end of what was written; then it finds the socket ended. */
+    /** Half-closes the socket: the client reads everything written, then end of stream. */
     void endOutput() {
         try {
             socket.shutdownOutput();

@@ -28,7 +28,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldIntroduceItselfOnFirstUse() throws JMSException {
+    void shouldHandshakeOnFirstUse() throws JMSException {
         try (Connection connection = new EponaConnectionFactory(broker.uri()).createConnection()) {
             assertEquals(List.of(), broker.frames);
 
@@ -49,7 +49,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldRefuseAClientIdAfterFirstUse() throws JMSException {
+    void shouldRejectAClientIdAfterFirstUse() throws JMSException {
         try (Connection connection = new EponaConnectionFactory(broker.uri()).createConnection()) {
             connection.createSession();
 
@@ -72,7 +72,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldConnectAgainIfTheBrokerLostPatienceBeforeFirstUse() throws JMSException {
+    void shouldReconnectIfTheBrokerTimedOutBeforeFirstUse() throws JMSException {
         try (Connection connection = new EponaConnectionFactory(broker.uri()).createConnection()) {
             broker.peer().cut();
 
@@ -93,7 +93,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldNameEveryAddressTriedInVain() throws IOException {
+    void shouldListEveryFailedAddress() throws IOException {
         int first = Ports.next();
         int second = Ports.next();
         String uri = "epona://127.0.0.1:" + first + ",127.0.0.1:" + second;
@@ -105,7 +105,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldFailWhenNoWelcomeComesInTime() throws JMSException {
+    void shouldFailOnHandshakeTimeout() throws JMSException {
         broker.ignore(HelloDecoder.TEMPLATE_ID);
         try (Connection connection =
                 new EponaConnectionFactory(broker.uri("connectTimeoutMs=1000")).createConnection()) {
@@ -116,7 +116,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldRefuseAWrongUriAtOnce() {
+    void shouldRejectAnInvalidUriAtOnce() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> new EponaConnectionFactory("tcp://localhost"));
 
@@ -124,7 +124,7 @@ class HandshakeTest {
     }
 
     @Test
-    void shouldFailForAVmNameThatNobodyHas() {
+    void shouldFailForAnUnknownVmName() {
         JMSException e =
                 assertThrows(JMSException.class, () -> new EponaConnectionFactory("vm://nobody").createConnection());
 

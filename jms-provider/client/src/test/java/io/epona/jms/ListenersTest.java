@@ -40,7 +40,7 @@ class ListenersTest {
         consumer.setMessageListener(message -> received.add(name));
     }
 
-    /** What the broker has sent before is here once it has answered. */
+    /** A round trip guarantees that earlier deliveries have arrived. */
     private void awaitDeliveries() throws JMSException {
         consumer("unused").close();
     }
@@ -51,7 +51,7 @@ class ListenersTest {
     }
 
     @Test
-    void shouldTakeTurnsAmongTheListenersOfASession() throws JMSException {
+    void shouldAlternateAmongTheListenersOfASession() throws JMSException {
         listen(consumer("a"), "a");
         listen(consumer("b"), "b");
         connection.start();
@@ -69,7 +69,7 @@ class ListenersTest {
     }
 
     @Test
-    void shouldGiveALateListenerWhatHasArrived() throws JMSException {
+    void shouldDeliverBufferedMessagesToALateListener() throws JMSException {
         MessageConsumer late = consumer("a");
         connection.start();
         broker.deliver(1, 1, 2);
@@ -81,7 +81,7 @@ class ListenersTest {
     }
 
     @Test
-    void shouldNotCallAListenerThatWasTakenAway() throws JMSException {
+    void shouldNotCallARemovedListener() throws JMSException {
         MessageConsumer former = consumer("a");
         listen(former, "a");
         listen(consumer("b"), "b");

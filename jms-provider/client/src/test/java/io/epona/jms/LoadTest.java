@@ -110,7 +110,7 @@ class LoadTest {
     }
 
     @Test
-    void shouldHoldAndLoadAgainWhatWasNotAnswered() throws JMSException {
+    void shouldKeepAndReloadMessagesOfAnUnansweredLoad() throws JMSException {
         broker.ignore(LoadDecoder.TEMPLATE_ID);
         consume();
         broker.deliver(1, 1);
@@ -144,7 +144,7 @@ class LoadTest {
     }
 
     @Test
-    void shouldHoldWhatIsLoadedAndKeepItAfterTheResume() throws JMSException {
+    void shouldKeepLoadedMessagesAcrossAResume() throws JMSException {
         consume();
         broker.deliver(1, 1);
         awaitHeard("m1");
@@ -160,7 +160,7 @@ class LoadTest {
     }
 
     @Test
-    void shouldGoOnWhenALoadIsSettledBeforeTheBrokerHasOpenedItAgain() throws JMSException {
+    void shouldContinueWhenALoadIsSettledBeforeItIsReopened() throws JMSException {
         broker.ignore(AcknowledgeDecoder.TEMPLATE_ID);
         mayReturn.release(2);
         consume();
@@ -179,7 +179,7 @@ class LoadTest {
     }
 
     @Test
-    void shouldKeepWhatCouldNotBeLoadedSaySoAndLoadItIntoTheNextSession() throws JMSException {
+    void shouldReportAFailedLoadAndRetryInTheNextSession() throws JMSException {
         broker.refuse(LoadDecoder.TEMPLATE_ID, ErrorCode.CLOSED);
         consume();
 

@@ -41,7 +41,7 @@ class ReceiveBodyTest {
 
     @ParameterizedTest
     @ValueSource(ints = {JMSContext.AUTO_ACKNOWLEDGE, JMSContext.DUPS_OK_ACKNOWLEDGE})
-    void shouldLeaveTheMessageToOthersWhenTheConsumerIsClosed(int mode) throws JMSException {
+    void shouldReleaseTheMessageWhenTheConsumerIsClosed(int mode) throws JMSException {
         open(mode);
         broker.deliver(1, 1, 2);
         refuse(Integer.class);
@@ -53,7 +53,7 @@ class ReceiveBodyTest {
     }
 
     @Test
-    void shouldAcknowledgeOnlyWhatTheApplicationHasGot() throws JMSException {
+    void shouldAcknowledgeOnlyWhatTheApplicationReceived() throws JMSException {
         open(JMSContext.AUTO_ACKNOWLEDGE);
         broker.deliver(1, 1, 2);
         assertEquals("m1", consumer.receiveBody(String.class, Await.DEADLINE_MS));
@@ -66,7 +66,7 @@ class ReceiveBodyTest {
     }
 
     @Test
-    void shouldGiveTheMessageNextWhateverAsksForIt() throws JMSException {
+    void shouldReturnTheSameMessageToAnyNextReceive() throws JMSException {
         open(JMSContext.AUTO_ACKNOWLEDGE);
         broker.deliver(1, 1, 2);
         refuse(Integer.class);
@@ -79,7 +79,7 @@ class ReceiveBodyTest {
     }
 
     @Test
-    void shouldCountTheMessageAsReceivedWhereTheApplicationAcknowledges() throws JMSException {
+    void shouldCountTheMessageAsReceivedWithClientAcknowledge() throws JMSException {
         open(JMSContext.CLIENT_ACKNOWLEDGE);
         broker.deliver(1, 1, 2);
         refuse(Integer.class);
@@ -91,7 +91,7 @@ class ReceiveBodyTest {
     }
 
     @Test
-    void shouldRefuseAMessageWithoutABody() throws JMSException {
+    void shouldRejectAMessageWithoutABody() throws JMSException {
         open(JMSContext.AUTO_ACKNOWLEDGE);
         broker.peer().deliver(new FakeBroker.FakeDelivery(1, 1, 101, 1, true, FakeBroker.encoded(null)));
 

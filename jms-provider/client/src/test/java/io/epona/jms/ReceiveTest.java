@@ -83,7 +83,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldShowNothingWhileStopped() throws JMSException {
+    void shouldDeliverNothingWhileStopped() throws JMSException {
         MessageConsumer consumer = consumer(Session.AUTO_ACKNOWLEDGE);
         connection.start();
         connection.stop();
@@ -131,7 +131,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldHaveEachAcknowledgementWaitForItsOwn() throws Exception {
+    void shouldMakeEachAcknowledgementWaitForItsOwnConfirmation() throws Exception {
         MessageConsumer consumer = consumer(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
         connection.start();
         broker.ignore(CommitDecoder.TEMPLATE_ID);
@@ -150,7 +150,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldAskTheBrokerBeforeItSaysThatThereIsNothing() throws JMSException {
+    void shouldPollTheBrokerBeforeReturningNull() throws JMSException {
         MessageConsumer consumer = consumer(Session.AUTO_ACKNOWLEDGE);
         connection.start();
         broker.beforeLook = () -> broker.deliver(1, 1);
@@ -164,7 +164,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldFetchOneMessageWhenSomebodyAsks() throws Exception {
+    void shouldFetchOneMessageOnDemand() throws Exception {
         connection.close();
         connection = new EponaConnectionFactory(broker.uri("prefetchMessages=0")).createConnection();
         MessageConsumer consumer = consumer(Session.AUTO_ACKNOWLEDGE);
@@ -188,7 +188,7 @@ class ReceiveTest {
         MessageConsumer consumer = consumer(Session.DUPS_OK_ACKNOWLEDGE);
         connection.start();
         broker.deliver(1, 1, 2);
-        // The answer to a request comes after the deliveries.
+        // The response to a request follows earlier deliveries.
         connection.createSession();
         consumer.receive(Await.DEADLINE_MS);
         consumer.receive(Await.DEADLINE_MS);
@@ -234,7 +234,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldSayWhatTheApplicationHasSeenWhenItRecovers() throws JMSException {
+    void shouldReportDeliveredMessagesOnRecover() throws JMSException {
         Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
         MessageConsumer consumer = session.createConsumer(ORDERS);
         connection.start();
@@ -271,7 +271,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldGoOnAfterAFailedListenerThatAcknowledgesItself() throws JMSException {
+    void shouldContinueAfterAFailedListenerWithClientAcknowledge() throws JMSException {
         MessageConsumer consumer = consumer(Session.CLIENT_ACKNOWLEDGE);
         consumer.setMessageListener(message -> {
             received.add(message.toString());
@@ -286,7 +286,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldRefuseToReceiveWhereAListenerIs() throws JMSException {
+    void shouldRejectReceiveWhenAListenerIsSet() throws JMSException {
         MessageConsumer consumer = consumer(Session.AUTO_ACKNOWLEDGE);
         consumer.setMessageListener(message -> received.add("unexpected"));
 
@@ -294,7 +294,7 @@ class ReceiveTest {
     }
 
     @Test
-    void shouldThrowWhatTheBrokerRefusedAConsumerFor() throws JMSException {
+    void shouldThrowWhenTheBrokerRejectsAConsumer() throws JMSException {
         broker.refuse(OpenConsumerDecoder.TEMPLATE_ID, ErrorCode.INVALID_DESTINATION);
         Session session = connection.createSession();
 

@@ -68,7 +68,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldKeepWhatWaitsAndGrantTheRestOfTheCredit() throws JMSException {
+    void shouldKeepPrefetchedMessagesAndGrantTheRemainingCredit() throws JMSException {
         consume(Session.AUTO_ACKNOWLEDGE);
         broker.deliver(1, 1, 2, 3);
         assertEquals("m1", receive());
@@ -106,7 +106,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldDropWhatIsRefusedAndWasNotSeen() throws JMSException {
+    void shouldDropRejectedMessagesNotYetDelivered() throws JMSException {
         consume(Session.AUTO_ACKNOWLEDGE);
         broker.deliver(1, 1, 2);
         assertEquals("m1", receive());
@@ -120,7 +120,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldDiscardNonPersistentMessagesOfAnotherRun() throws JMSException {
+    void shouldDiscardNonPersistentMessagesAfterABrokerRestart() throws JMSException {
         consume(Session.AUTO_ACKNOWLEDGE);
         broker.peer().deliver(new FakeBroker.FakeDelivery(1, 1, 101, 1, false, FakeBroker.encoded("volatile")));
         broker.deliver(1, 2);
@@ -138,7 +138,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldNotAcknowledgeWhatWentToAnother() throws JMSException {
+    void shouldNotAcknowledgeReassignedMessages() throws JMSException {
         consume(Session.CLIENT_ACKNOWLEDGE);
         broker.deliver(1, 1);
         Message message = consumer.receive(Await.DEADLINE_MS);
@@ -157,7 +157,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldNotAcknowledgeOneAloneThatWentToAnother() throws JMSException {
+    void shouldNotIndividuallyAcknowledgeAReassignedMessage() throws JMSException {
         consume(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
         broker.deliver(1, 1, 2);
         Message taken = consumer.receive(Await.DEADLINE_MS);
@@ -175,7 +175,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldGiveBackWhatItHasNotShownOnceItsHoldHasEnded() throws JMSException {
+    void shouldReleasePrefetchedMessagesOnceTheReservationExpires() throws JMSException {
         consume(Session.SESSION_TRANSACTED);
         broker.deliver(1, 1, 2, 3);
         assertEquals("m1", receive());
@@ -240,7 +240,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldVoidACommitWhoseMessageWentToAnother() throws Exception {
+    void shouldVoidACommitWhoseMessageWasReassigned() throws Exception {
         CompletableFuture<Object> commit = commitUnanswered();
         broker.answer(CommitDecoder.TEMPLATE_ID).refusedDeliveries = List.of(1L);
 
@@ -267,7 +267,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldRollBackATransactionWhoseMessageWentToAnother() throws JMSException {
+    void shouldRollBackATransactionWhoseMessageWasReassigned() throws JMSException {
         consume(Session.SESSION_TRANSACTED);
         broker.deliver(1, 1);
         assertEquals("m1", receive());
@@ -285,7 +285,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldReopenAClosedConsumerForWhatItHasShown() throws JMSException {
+    void shouldReopenAClosedConsumerWithUnacknowledgedMessages() throws JMSException {
         consume(Session.SESSION_TRANSACTED);
         broker.deliver(1, 1);
         assertEquals("m1", receive());
@@ -301,7 +301,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldGoOnWhenACommitIsConfirmedBeforeTheClosedConsumerIsOpenedAgain() throws Exception {
+    void shouldContinueWhenACommitIsConfirmedBeforeTheClosedConsumerReopens() throws Exception {
         consume(Session.SESSION_TRANSACTED);
         broker.deliver(1, 1);
         assertEquals("m1", receive());
@@ -323,7 +323,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldGoOnWhenAnAcknowledgementIsConfirmedBeforeTheClosedConsumerIsOpenedAgain() throws Exception {
+    void shouldContinueWhenAnAcknowledgementIsConfirmedBeforeTheClosedConsumerReopens() throws Exception {
         broker.ignore(CommitDecoder.TEMPLATE_ID);
         consume(Session.CLIENT_ACKNOWLEDGE);
         broker.deliver(1, 1);
@@ -346,7 +346,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldFailAConsumerThatTheBrokerWillNotHaveAgain() throws JMSException {
+    void shouldFailAConsumerWhoseReopenIsRejected() throws JMSException {
         consume(Session.AUTO_ACKNOWLEDGE);
         broker.refuse(OpenConsumerDecoder.TEMPLATE_ID, ErrorCode.SUBSCRIPTION_IN_USE);
 

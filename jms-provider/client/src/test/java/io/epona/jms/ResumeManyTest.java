@@ -52,7 +52,7 @@ class ResumeManyTest {
     }
 
     @Test
-    void shouldSayInSeveralFramesWhatItHolds() throws JMSException {
+    void shouldSplitUnacknowledgedMessagesAcrossFrames() throws JMSException {
         consume();
         deliver(COUNT);
         receive(SHOWN);
@@ -74,7 +74,7 @@ class ResumeManyTest {
     }
 
     @Test
-    void shouldRollBackIfOneOfThemWentToAnother() throws JMSException {
+    void shouldRollBackIfOneMessageWasReassigned() throws JMSException {
         consume();
         deliver(COUNT);
         receive(SHOWN);

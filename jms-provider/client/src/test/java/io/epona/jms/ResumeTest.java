@@ -86,7 +86,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldSendAgainOnlyWhatTheBrokerLacks() throws JMSException {
+    void shouldResendOnlyWhatTheBrokerLacks() throws JMSException {
         Session session = connection.createSession();
         MessageProducer producer = session.createProducer(ORDERS);
         broker.ignore(SendDecoder.TEMPLATE_ID);
@@ -107,7 +107,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldKeepToTheCreditWhenSendingAgain() throws JMSException {
+    void shouldRespectCreditWhenResending() throws JMSException {
         Session session = connection.createSession();
         MessageProducer producer = session.createProducer(ORDERS);
         broker.ignore(SendDecoder.TEMPLATE_ID);
@@ -145,7 +145,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldAskAgainWhatWasNotAnswered() throws Exception {
+    void shouldRetryUnansweredRequests() throws Exception {
         Session session = connection.createSession();
         broker.ignore(OpenConsumerDecoder.TEMPLATE_ID);
         CompletableFuture<Object> open = Await.start(() -> session.createConsumer(ORDERS));
@@ -159,7 +159,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldTakeARepeatedUnsubscribeAsDone() throws Exception {
+    void shouldTreatARepeatedUnsubscribeAsDone() throws Exception {
         Session session = connection.createSession();
         broker.ignore(UnsubscribeDecoder.TEMPLATE_ID);
         CompletableFuture<Object> unsubscribe = Await.start(() -> {
@@ -176,7 +176,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldTryAgainWhenTheBrokerIsClosing() throws JMSException {
+    void shouldRetryWhenTheBrokerIsClosing() throws JMSException {
         connection.createSession();
         broker.helloRefusal = ErrorCode.BROKER_CLOSING;
         broker.cut();
@@ -189,7 +189,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldFailForGoodWhenTheClientIdWasTaken() throws JMSException {
+    void shouldFailPermanentlyWhenTheClientIdWasTaken() throws JMSException {
         Session session = connection.createSession();
         broker.helloRefusal = ErrorCode.CLIENT_ID_IN_USE;
 
@@ -229,7 +229,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldGiveUpASilentBroker() throws JMSException {
+    void shouldDisconnectFromASilentBroker() throws JMSException {
         broker.heartbeatMs = 20;
         connection.close();
         connection = new EponaConnectionFactory(broker.uri("clientId=c")).createConnection();

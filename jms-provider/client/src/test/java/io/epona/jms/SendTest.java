@@ -91,7 +91,7 @@ class SendTest {
     }
 
     @Test
-    void shouldThrowWhatTheBrokerRefusedFor() throws Exception {
+    void shouldThrowWhenTheBrokerRejectsASend() throws Exception {
         broker.ignore(SendDecoder.TEMPLATE_ID);
         CompletableFuture<Object> send = Await.start(() -> {
             producer.send(session.createTextMessage("x"));
@@ -105,7 +105,7 @@ class SendTest {
     }
 
     @Test
-    void shouldTellCompletionsInTheOrderOfSending() throws JMSException {
+    void shouldCallCompletionListenersInSendOrder() throws JMSException {
         broker.ignore(SendDecoder.TEMPLATE_ID);
         producer.send(session.createTextMessage("1"), listener("first"));
         producer.send(session.createTextMessage("2"), listener("second"));
@@ -173,7 +173,7 @@ class SendTest {
     }
 
     @Test
-    void shouldGiveUpWaitingForCreditAtTheDeadline() throws Exception {
+    void shouldTimeOutWaitingForCredit() throws Exception {
         useUpCredit("sendTimeoutMs=50");
 
         JMSException e = assertThrows(JMSException.class, () -> producer.send(session.createTextMessage("late")));
@@ -233,7 +233,7 @@ class SendTest {
     }
 
     @Test
-    void shouldRefuseACallForTheOtherKindOfProducer() throws JMSException, IOException {
+    void shouldRejectACallMeantForTheOtherKindOfProducer() throws JMSException, IOException {
         MessageProducer unidentified = session.createProducer(null);
         Message message = session.createMessage();
 

@@ -66,7 +66,7 @@ class SendWithoutLinkTest {
     }
 
     @Test
-    void shouldSendInOrderOnTheNextLink() throws JMSException {
+    void shouldSendInOrderAfterReconnect() throws JMSException {
         open(Session.AUTO_ACKNOWLEDGE);
         cut();
         send("1");
@@ -88,7 +88,7 @@ class SendWithoutLinkTest {
     }
 
     @Test
-    void shouldGoOnWithATransaction() throws JMSException {
+    void shouldContinueATransaction() throws JMSException {
         open(Session.SESSION_TRANSACTED);
         send("1");
         cut();
@@ -107,7 +107,7 @@ class SendWithoutLinkTest {
     }
 
     @Test
-    void shouldWaitForTheLinkOnceThereIsNoRoom() throws Exception {
+    void shouldWaitForReconnectWhenTheBufferIsFull() throws Exception {
         broker.session = new FakeBroker.SessionAnswer(0, 1, Map.of());
         open(Session.AUTO_ACKNOWLEDGE);
         cut();
@@ -126,7 +126,7 @@ class SendWithoutLinkTest {
     }
 
     @Test
-    void shouldSendBehindWhatIsBeingSentAgain() throws JMSException {
+    void shouldSendNewMessagesAfterResentOnes() throws JMSException {
         open(Session.AUTO_ACKNOWLEDGE);
         cut();
         send("1");

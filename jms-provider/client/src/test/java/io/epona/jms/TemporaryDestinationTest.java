@@ -43,7 +43,7 @@ class TemporaryDestinationTest {
     }
 
     @Test
-    void shouldMakeAgainWhatThereIsBeforeAnythingUsesIt() throws JMSException {
+    void shouldRecreateTemporaryDestinationsBeforeUse() throws JMSException {
         Session session = connection.createSession();
         TemporaryQueue deleted = session.createTemporaryQueue();
         session.createConsumer(session.createTemporaryTopic());
@@ -61,7 +61,7 @@ class TemporaryDestinationTest {
     }
 
     @Test
-    void shouldTakeADeletionForDoneWhoseAnswerWasLost() throws Exception {
+    void shouldTreatADeletionWithALostResponseAsDone() throws Exception {
         TemporaryQueue queue = connection.createSession().createTemporaryQueue();
         broker.ignore(DeleteTemporaryDecoder.TEMPLATE_ID);
         CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> assertDoesNotThrow(queue::delete));
@@ -76,7 +76,7 @@ class TemporaryDestinationTest {
     }
 
     @Test
-    void shouldForgetWhatWasRefused() throws JMSException {
+    void shouldForgetARejectedDestination() throws JMSException {
         Session session = connection.createSession();
         broker.refuse(CreateTemporaryDecoder.TEMPLATE_ID, ErrorCode.RESOURCES_EXHAUSTED);
         assertThrows(ResourceAllocationException.class, session::createTemporaryQueue);
@@ -88,7 +88,7 @@ class TemporaryDestinationTest {
     }
 
     @Test
-    void shouldBeAnotherConnectionsAfterSerialization() throws Exception {
+    void shouldBelongToNoLocalConnectionAfterSerialization() throws Exception {
         TemporaryQueue queue = connection.createSession().createTemporaryQueue();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {

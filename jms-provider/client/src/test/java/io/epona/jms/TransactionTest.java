@@ -68,7 +68,7 @@ class TransactionTest {
     }
 
     @Test
-    void shouldNumberTheSendsOfEachTransactionAnew() throws JMSException {
+    void shouldRestartSendNumberingInEachTransaction() throws JMSException {
         send();
         session.commit();
         send();
@@ -103,7 +103,7 @@ class TransactionTest {
     }
 
     @Test
-    void shouldAskNothingOfTheBrokerForAnEmptyTransaction() throws JMSException {
+    void shouldSendNoRequestForAnEmptyTransaction() throws JMSException {
         session.commit();
         session.rollback();
 
@@ -111,7 +111,7 @@ class TransactionTest {
     }
 
     @Test
-    void shouldRecoverAfterARefusedCommit() throws Exception {
+    void shouldRecoverAfterARejectedCommit() throws Exception {
         broker.ignore(CommitDecoder.TEMPLATE_ID);
         send();
         CompletableFuture<Object> commit = commit();
@@ -159,7 +159,7 @@ class TransactionTest {
     }
 
     @Test
-    void shouldCommitWhatAClosedConsumerHasShown() throws JMSException {
+    void shouldCommitMessagesReceivedFromAClosedConsumer() throws JMSException {
         broker.deliver(1, 1);
         consumer.receive(Await.DEADLINE_MS);
         consumer.close();
@@ -170,7 +170,7 @@ class TransactionTest {
     }
 
     @Test
-    void shouldRefuseCallsOfTheOtherMode() throws JMSException {
+    void shouldRejectCallsOfTheOtherMode() throws JMSException {
         Session automatic = connection.createSession();
 
         assertThrows(IllegalStateException.class, session::recover);

@@ -41,7 +41,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldFlagAMessageThatWasGivenBackAndDidNotComeAgain() {
+    void shouldFlagARequeuedMessageThatWasNotRedelivered() {
         send(Outcome.CONFIRMED, 2);
         receive(Settlement.RETURNED, 0, 1);
         receive(Settlement.CONSUMED, 1);
@@ -77,7 +77,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldTakeAMessageThatOneGaveBackAndAnotherConsumed() {
+    void shouldAcceptAMessageRequeuedByOneConsumerAndConsumedByAnother() {
         ReceivedLog other = ledger.log(QUEUE, QUEUE);
         send(Outcome.CONFIRMED, 1);
         receive(Settlement.CONSUMED, 0);
@@ -88,7 +88,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldFlagAMessageThatCameAgainAfterItWasConsumedAndWasThenGivenBack() {
+    void shouldFlagAConsumedMessageThatWasRedeliveredAndRequeued() {
         send(Outcome.CONFIRMED, 1);
         receive(Settlement.CONSUMED, 0);
         receive(Settlement.RETURNED, 0);
@@ -97,7 +97,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldFlagADoubledMessageWhoseSendHasNoKnownOutcome() {
+    void shouldFlagADuplicateWhoseSendOutcomeIsUnknown() {
         send(Outcome.UNKNOWN, 1);
         receive(Settlement.CONSUMED, 0, 0);
 
@@ -113,7 +113,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldFlagAReturnedMessageThatCameBackBehindANewOne() {
+    void shouldFlagARequeuedMessageRedeliveredAfterANewOne() {
         send(Outcome.CONFIRMED, 3);
         receive(Settlement.RETURNED, 0, 1);
         receive(Settlement.CONSUMED, 2, 0, 1);
@@ -122,7 +122,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldAcceptReturnedMessagesThatComeAgainInOrder() {
+    void shouldAcceptRequeuedMessagesRedeliveredInOrder() {
         send(Outcome.CONFIRMED, 4);
         receive(Settlement.CONSUMED, 0);
         receive(Settlement.RETURNED, 1, 2);
@@ -132,7 +132,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldAcceptThatAnotherConsumerOfTheQueueGetsReturnedMessagesLate() {
+    void shouldAcceptLateRedeliveryToAnotherConsumer() {
         ReceivedLog other = ledger.log(QUEUE, QUEUE);
         send(Outcome.CONFIRMED, 3);
         receive(Settlement.RETURNED, 0, 1);
@@ -145,7 +145,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldJudgeTheOrderOfEachProducerByItself() {
+    void shouldCheckOrderPerProducer() {
         SentStream second = ledger.stream("q", QUEUE);
         send(Outcome.CONFIRMED, 2);
         second.settle(second.next(), Outcome.CONFIRMED);
@@ -157,7 +157,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldFlagAMessageOfARolledBackTransactionEvenIfItWasGivenBack() {
+    void shouldFlagARolledBackMessageEvenIfItWasRequeued() {
         send(Outcome.ROLLED_BACK, 2);
         receive(Settlement.CONSUMED, 0);
         receive(Settlement.RETURNED, 1);
@@ -233,7 +233,7 @@ class LedgerTest {
     }
 
     @Test
-    void shouldTakeWhatWasNotSettledAsUnknown() {
+    void shouldTreatUnsettledOperationsAsUnknown() {
         send(Outcome.CONFIRMED, 1);
         log.delivered(stream.id(), 0);
 

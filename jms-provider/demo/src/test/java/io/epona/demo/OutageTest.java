@@ -24,7 +24,7 @@ class OutageTest {
     }
 
     @Test
-    void shouldNotTakeWhatTheOldBrokerHadAnsweredForTheNewOnesWork() {
+    void shouldNotCreditOldBrokerResponsesToTheNewBroker() {
         outage.brokerKilled(100);
         outage.confirmed(150);
         outage.brokerRestarted(200);
@@ -50,7 +50,7 @@ class OutageTest {
     }
 
     @Test
-    void shouldBeginAnewWithEachKill() {
+    void shouldResetOnEachKill() {
         outage.brokerKilled(100);
         outage.brokerRestarted(200);
         outage.confirmed(300);

@@ -46,7 +46,7 @@ class EponaUriTest {
     }
 
     @Test
-    void shouldReadWhatTlsNeeds() {
+    void shouldReadTlsOptions() {
         EponaUri uri =
                 EponaUri.parse("epona+tls://a:1,b?tlsTrust=/my%20ca.pem&tlsCertificate=me.p12&tlsPasswordFile=p");
 
@@ -85,7 +85,7 @@ class EponaUriTest {
         "epona://a?heartbeatMs=600001, allowed=100..600000",
         "epona://a?heartbeatMs=soon, value=soon",
     })
-    void shouldNameWhatIsWrong(String uri, String named) {
+    void shouldDescribeTheError(String uri, String named) {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> EponaUri.parse(uri));
 
         assertTrue(e.getMessage().contains(named), e.getMessage());

@@ -33,7 +33,7 @@ class EponaDestinationTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "orders", "queue://", "topic://", "QUEUE://a", "queue:/a", "queue://a\nb", "topic://\u0000"})
-    void shouldRefuseTextThatIsNoDestination(String text) {
+    void shouldRejectAnInvalidDestinationString(String text) {
         assertThrows(IllegalArgumentException.class, () -> EponaDestination.parse(text));
     }
 

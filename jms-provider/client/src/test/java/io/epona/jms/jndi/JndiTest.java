@@ -91,7 +91,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldMakeFactoriesOfEveryKind() throws Exception {
+    void shouldCreateFactoriesOfEveryKind() throws Exception {
         Context context = context(Map.of(
                 Context.PROVIDER_URL,
                 "epona://broker:1",
@@ -132,7 +132,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldRefuseAUserThatCannotBeOneWithoutShowingThePassword() {
+    void shouldRejectAnInvalidUserWithoutShowingThePassword() {
         assertLoginRefused(Context.SECURITY_PRINCIPAL, 17, "secret");
         assertLoginRefused(Context.SECURITY_PRINCIPAL, "x".repeat(256), "secret");
         assertLoginRefused(Context.SECURITY_CREDENTIALS, null, "secret");
@@ -141,7 +141,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldMakeDestinationsOfAnyName() throws Exception {
+    void shouldCreateDestinationsOfAnyName() throws Exception {
         Context context = context(Map.of());
 
         assertEquals(new EponaQueue("a/b"), context.lookup("dynamicQueues/a/b"));
@@ -168,7 +168,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldSayWhatIsNotThere() throws Exception {
+    void shouldReportAnUnboundName() throws Exception {
         Context context = context(Map.of("queue.jms/a", "qa"));
 
         NameNotFoundException e = assertThrows(NameNotFoundException.class, () -> context.lookup("jms/b/c"));
@@ -187,7 +187,7 @@ class JndiTest {
         "queue.dynamicQueues,          orders, dynamicQueues",
         "queue.ConnectionFactory/deep, orders, deep"
     })
-    void shouldSayWhatIsWrongWithAProperty(String key, String value, String named) throws Exception {
+    void shouldDescribeAnInvalidProperty(String key, String value, String named) throws Exception {
         Map<String, String> properties = key.startsWith("queue.ConnectionFactory")
                 ? Map.of(key, value, "connectionFactory.ConnectionFactory", "vm://x")
                 : Map.of(key, value);
@@ -217,7 +217,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldRefuseToBeChanged() throws Exception {
+    void shouldBeReadOnly() throws Exception {
         Context context = (Context) context(Map.of()).lookup("");
         CompositeName name = new CompositeName("a");
 
@@ -236,7 +236,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldKeepAnEnvironmentOfItsOwnAndComposeNames() throws Exception {
+    void shouldKeepItsOwnEnvironmentAndComposeNames() throws Exception {
         Context context = (Context) context(Map.of("queue.a", "qa")).lookup("");
 
         assertNull(context.addToEnvironment("b", "c"));
@@ -267,7 +267,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldGoThroughReferencesAndSerialisation() throws Exception {
+    void shouldRoundTripThroughReferencesAndSerialization() throws Exception {
         EponaConnectionFactory factory = new EponaConnectionFactory("epona://a:1,b:2?clientId=me");
         EponaQueue queue = new EponaQueue("orders");
         EponaTopic topic = new EponaTopic("news");
@@ -285,7 +285,7 @@ class JndiTest {
     }
 
     @Test
-    void shouldRefuseReferencesThatLackSomethingAndLeaveOthersAlone() throws Exception {
+    void shouldRejectIncompleteReferencesAndIgnoreForeignOnes() throws Exception {
         EponaObjectFactory factory = new EponaObjectFactory();
 
         assertNull(factory.getObjectInstance("text", null, null, null));

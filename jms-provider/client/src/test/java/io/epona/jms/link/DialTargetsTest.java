@@ -47,7 +47,7 @@ class DialTargetsTest {
     }
 
     @Test
-    void shouldTakeADualStackNameForOneNode() {
+    void shouldTreatADualStackNameAsOneNode() {
         startRound("127.0.0.1", "::1");
         targets.nextAddress();
 

@@ -27,7 +27,7 @@ class NumberedTableTest {
     }
 
     @Test
-    void shouldKeepNothingForWhatIsGone() {
+    void shouldRetainNothingForRemovedEntries() {
         for (int number = 0; number < COUNT; number++) {
             table.add(number, "c" + number);
             table.remove(number - 1);

@@ -42,7 +42,7 @@ class CompletionTest {
         void run(Session session, MessageProducer producer) throws Exception;
     }
 
-    /** Has a message listener do something, and note what completion listeners have heard by then. */
+    /** Runs work in a message listener and returns the completions reported by then. */
     private List<Integer> inListener(int mode, Work work) throws Exception {
         connection = new EponaConnectionFactory(broker.uri()).createConnection();
         Session session = connection.createSession(mode);
@@ -66,7 +66,7 @@ class CompletionTest {
         broker.close();
     }
 
-    /** Notes its number; throws, as a listener may, unless it is alone. */
+    /** Records its number. Throws, as a listener may, unless it runs alone. */
     private CompletionListener listener(int number, Runnable then) {
         return new CompletionListener() {
             @Override
@@ -93,7 +93,7 @@ class CompletionTest {
     }
 
     @Test
-    void shouldTellAMessageListenerThatWaits() throws Exception {
+    void shouldReportCompletionsToAWaitingMessageListener() throws Exception {
         CountDownLatch isTold = new CountDownLatch(1);
 
         List<Integer> heard = inListener(Session.AUTO_ACKNOWLEDGE, (session, producer) -> {
@@ -106,7 +106,7 @@ class CompletionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"commit", "rollback", "close"})
-    void shouldHaveToldAllInOrderWhenAMessageListenerEndsItsWork(String how) throws Exception {
+    void shouldReportAllCompletionsInOrderWhenAMessageListenerEndsItsWork(String how) throws Exception {
         List<Integer> heard = inListener(Session.SESSION_TRANSACTED, (session, producer) -> {
             sendAll(session, producer);
             switch (how) {
@@ -151,7 +151,7 @@ class CompletionTest {
     }
 
     @Test
-    void shouldHaveToldAllWhenAProducerIsClosedWithoutATransaction() throws Exception {
+    void shouldReportAllCompletionsWhenANonTransactedProducerCloses() throws Exception {
         List<Integer> heard = inListener(Session.AUTO_ACKNOWLEDGE, (session, producer) -> {
             sendAll(session, producer);
             producer.close();

@@ -17,7 +17,7 @@ class FailureReportsTest {
     private final FailureReports reports = new FailureReports();
 
     @Test
-    void shouldTellOneAfterTheOtherInOrder() {
+    void shouldReportFailuresSequentiallyInOrder() {
         List<String> heard = Collections.synchronizedList(new ArrayList<>());
         AtomicInteger inListener = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
@@ -37,7 +37,7 @@ class FailureReportsTest {
     }
 
     @Test
-    void shouldGoOnAfterAListenerThatThrowsAndBoundWhatItHasNotHeard() throws Exception {
+    void shouldSurviveAThrowingListenerAndBoundPendingReports() throws Exception {
         CountDownLatch isEntered = new CountDownLatch(1);
         CountDownLatch isReleased = new CountDownLatch(1);
         AtomicInteger heard = new AtomicInteger();
@@ -74,7 +74,7 @@ class FailureReportsTest {
     }
 
     @Test
-    void shouldTellWithTheApplicationsClassLoader() {
+    void shouldReportWithTheApplicationClassLoader() {
         List<ClassLoader> seen = Collections.synchronizedList(new ArrayList<>());
         reports.setListener(failure -> seen.add(Thread.currentThread().getContextClassLoader()));
 

@@ -36,7 +36,7 @@ class ListenerThreadsTest {
     private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
 
     @Test
-    void shouldRunOnceWhatWasRefusedAndTriedAgain() throws Exception {
+    void shouldRunARejectedAndRetriedTaskOnce() throws Exception {
         gate.countDown();
         assertThrows(OutOfMemoryError.class, () -> threads.execute(() -> done.add("refused")));
 
@@ -44,13 +44,13 @@ class ListenerThreadsTest {
         threads.execute(() -> done.add("tried again"));
         assertEquals("tried again", done.poll(10, TimeUnit.SECONDS));
 
-        // The only thread does it, whether it has come back from the task before or not.
+        // The only thread runs this task, whether or not it has returned from the previous one.
         threads.execute(() -> done.add("last"));
         assertEquals("last", done.poll(10, TimeUnit.SECONDS));
     }
 
     @Test
-    void shouldRunAllOnTheThreadsThatThereAreWhenMoreAreRefused() throws Exception {
+    void shouldUseExistingThreadsWhenNoMoreCanStart() throws Exception {
         allowed.set(1);
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

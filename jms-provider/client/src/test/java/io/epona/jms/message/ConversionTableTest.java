@@ -46,7 +46,7 @@ class ConversionTableTest {
                         assertSameValue(expected(value, to), read.value(message, to), cell);
                     } else {
                         assertThrows(MessageFormatException.class, () -> read.value(message, to), cell);
-                        // What was refused is still there.
+                        // A failed conversion leaves the value readable.
                         assertSameValue(value, read.value(message, from), cell);
                     }
                 }
@@ -92,7 +92,7 @@ class ConversionTableTest {
     }
 
     @Test
-    void shouldTreatNullAsTheTypesValueOfDoes() throws JMSException {
+    void shouldConvertNullLikeValueOf() throws JMSException {
         checkNull(withEntry(null), ConversionTableTest::readEntry);
         checkNull(Messages.map(), ConversionTableTest::readEntry);
         checkNull(Wire.received(withEntry(null)), ConversionTableTest::readEntry);
@@ -120,7 +120,7 @@ class ConversionTableTest {
     }
 
     @Test
-    void shouldRefuseTextThatIsNoNumber() throws JMSException {
+    void shouldRejectNonNumericText() throws JMSException {
         EponaMapMessage map = withEntry("one");
         EponaStreamMessage stream = withElement("one");
         for (String type : List.of("byte", "short", "int", "long", "float", "double")) {

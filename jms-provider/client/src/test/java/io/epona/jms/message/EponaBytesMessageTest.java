@@ -141,7 +141,7 @@ class EponaBytesMessageTest {
     }
 
     @Test
-    void shouldNotMoveOnAtTheEnd() throws JMSException {
+    void shouldNotAdvanceAtEndOfBody() throws JMSException {
         EponaBytesMessage message = Wire.received(bytes(1, 2, 3));
 
         assertThrows(MessageEOFException.class, message::readInt);
@@ -157,7 +157,7 @@ class EponaBytesMessageTest {
     }
 
     @Test
-    void shouldNotMoveOnWhenThereIsNoText() throws JMSException {
+    void shouldNotAdvanceOnInvalidText() throws JMSException {
         EponaBytesMessage message = Wire.received(bytes(0, 1, 0xFF, 0, 0));
 
         assertThrows(MessageFormatException.class, message::readUTF);
@@ -165,7 +165,7 @@ class EponaBytesMessageTest {
     }
 
     @Test
-    void shouldReadBytesInPieces() throws JMSException {
+    void shouldReadBytesInChunks() throws JMSException {
         EponaBytesMessage message = Wire.received(bytes(1, 2, 3, 4, 5));
         byte[] piece = new byte[2];
 
@@ -183,7 +183,7 @@ class EponaBytesMessageTest {
     }
 
     @Test
-    void shouldRefuseArgumentsOutOfBoundsAndNulls() throws JMSException {
+    void shouldRejectArgumentsOutOfBoundsAndNulls() throws JMSException {
         EponaBytesMessage readable = bytes(1, 2, 3);
         assertThrows(IndexOutOfBoundsException.class, () -> readable.readBytes(new byte[2], 3));
         assertThrows(IndexOutOfBoundsException.class, () -> readable.readBytes(new byte[2], -1));

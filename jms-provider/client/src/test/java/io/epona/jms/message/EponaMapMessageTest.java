@@ -58,7 +58,7 @@ class EponaMapMessageTest {
 
     @ParameterizedTest
     @NullAndEmptySource
-    void shouldRefuseAnEntryWithoutAName(String name) throws JMSException {
+    void shouldRejectAnEntryWithoutAName(String name) throws JMSException {
         EponaMapMessage message = Messages.map();
 
         assertThrows(IllegalArgumentException.class, () -> message.setInt(name, 1));
@@ -99,7 +99,7 @@ class EponaMapMessageTest {
     }
 
     @Test
-    void shouldRefuseValuesOfOtherClasses() {
+    void shouldRejectValuesOfOtherClasses() {
         EponaMapMessage message = Messages.map();
 
         assertThrows(MessageFormatException.class, () -> message.setObject("a", new Object()));

@@ -35,7 +35,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class EponaObjectMessageTest {
-    /** A class that no filter knows. */
+    /** A class that no filter allows. */
     record Order(String id, int count) implements Serializable {}
 
     private static EponaObjectMessage object(Serializable object) throws JMSException {
@@ -94,7 +94,7 @@ class EponaObjectMessageTest {
                         .size());
     }
 
-    /** Its own methods fail as a program's assertions do. */
+    /** Its methods throw assertion errors. */
     static final class Failing implements Serializable {
         private static final long serialVersionUID = 1L;
 
@@ -104,7 +104,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseAnObjectWhoseAssertionsFail() {
+    void shouldRejectAnObjectWhoseAssertionsFail() {
         assertThrows(MessageFormatException.class, () -> object(new Failing()));
     }
 
@@ -136,7 +136,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseOtherClassesByName() throws JMSException {
+    void shouldRejectOtherClassesByName() throws JMSException {
         String refused = "class=" + Order.class.getName();
         for (Serializable object : new Serializable[] {
             new Order("a", 1),
@@ -156,7 +156,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldPassOnWhatItRefusesToRead() throws JMSException {
+    void shouldForwardAnObjectItRefusesToDeserialize() throws JMSException {
         EponaObjectMessage received = Wire.received(Wire.received(object(new Order("a", 1))));
         ObjectFilter filter = ObjectFilter.standard().allowing(List.of(Order.class.getName()));
         byte[] encoded = Wire.encoded(received);
@@ -167,7 +167,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldAllowWhatTheApplicationNames() throws JMSException {
+    void shouldAllowClassesListedByTheApplication() throws JMSException {
         ObjectFilter filter = ObjectFilter.standard().allowing(List.of(Order.class.getName()));
 
         assertEquals(List.of(new Order("a", 1)), receivedThrough(filter, new ArrayList<>(List.of(new Order("a", 1)))));
@@ -175,7 +175,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseProxies() {
+    void shouldRejectProxies() {
         InvocationHandler handler = (InvocationHandler & Serializable) (proxy, method, arguments) -> null;
         Serializable proxy = (Serializable) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Serializable.class, Runnable.class}, handler);
@@ -185,7 +185,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldKeepWhatTheObjectWasWhenItWasSet() throws JMSException {
+    void shouldSnapshotTheObjectWhenItIsSet() throws JMSException {
         ArrayList<String> list = new ArrayList<>(List.of("before"));
         EponaObjectMessage message = object(list);
         list.set(0, "after");
@@ -196,7 +196,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeSerialised() {
+    void shouldRejectWhatCannotBeSerialised() {
         ArrayList<Object> list = new ArrayList<>(List.of(new Object()));
 
         assertThrows(MessageFormatException.class, () -> object(list));
@@ -226,7 +226,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseAFewBytesThatAskForALotOfMemory() throws JMSException {
+    void shouldRejectASmallPayloadThatClaimsHugeMemory() throws JMSException {
         byte[] encoded = Wire.encoded(object(new long[] {0x1122334455667788L}));
         // The array's length is the int before its only element.
         int lengthAt = encoded.length - Long.BYTES - Integer.BYTES;
@@ -239,7 +239,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseSetsThatWouldTakeForEverToHash() throws JMSException {
+    void shouldRejectSetsWithExcessiveHashingCost() throws JMSException {
         HashSet<Object> root = new HashSet<>();
         Set<Object> left = root;
         Set<Object> right = new HashSet<>();
@@ -257,7 +257,7 @@ class EponaObjectMessageTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNestedTooDeeplyForTheStack() {
+    void shouldRejectWhatIsNestedTooDeeplyForTheStack() {
         ArrayList<Object> nested = new ArrayList<>();
         for (int i = 0; i < 100_000; i++) {
             nested = new ArrayList<>(Collections.singleton(nested));

@@ -79,7 +79,7 @@ class EponaStreamMessageTest {
     }
 
     @Test
-    void shouldReadAnArrayInPieces() throws JMSException {
+    void shouldReadAnArrayInChunks() throws JMSException {
         EponaStreamMessage message = Wire.received(stream(new byte[] {1, 2, 3, 4}, new byte[] {5}, 6));
         byte[] piece = new byte[3];
 
@@ -93,7 +93,7 @@ class EponaStreamMessageTest {
     }
 
     @Test
-    void shouldEndAnArrayThatFillsThePieceExactly() throws JMSException {
+    void shouldEndAnArrayThatExactlyFillsTheChunk() throws JMSException {
         EponaStreamMessage message = Wire.received(stream(new byte[] {1, 2}, 3));
 
         assertEquals(2, message.readBytes(new byte[2]));
@@ -103,7 +103,7 @@ class EponaStreamMessageTest {
     }
 
     @Test
-    void shouldTellANullArrayFromAnEmptyOne() throws JMSException {
+    void shouldDistinguishANullArrayFromAnEmptyOne() throws JMSException {
         EponaStreamMessage message = Wire.received(stream(new byte[0], null, new byte[0], new byte[0], 1));
 
         assertEquals(0, message.readBytes(new byte[2]));
@@ -115,7 +115,7 @@ class EponaStreamMessageTest {
     }
 
     @Test
-    void shouldRefuseOtherReadsBeforeAnArrayHasEnded() throws JMSException {
+    void shouldRejectOtherReadsBeforeAnArrayHasEnded() throws JMSException {
         EponaStreamMessage message = Wire.received(stream(new byte[] {1, 2}, "3"));
 
         assertEquals(1, message.readBytes(new byte[1]));
@@ -141,7 +141,7 @@ class EponaStreamMessageTest {
     }
 
     @Test
-    void shouldRefuseValuesOfOtherClasses() {
+    void shouldRejectValuesOfOtherClasses() {
         EponaStreamMessage message = Messages.stream();
 
         assertThrows(MessageFormatException.class, () -> message.writeObject(new Object()));
@@ -149,7 +149,7 @@ class EponaStreamMessageTest {
     }
 
     @Test
-    void shouldHaveNoTypeAsAWhole() throws JMSException {
+    void shouldNotBeAssignableToAnyBodyType() throws JMSException {
         for (EponaStreamMessage message : new EponaStreamMessage[] {stream(1), Messages.stream()}) {
             assertFalse(message.isBodyAssignableTo(Object.class));
             assertThrows(MessageFormatException.class, () -> message.getBody(Object.class));

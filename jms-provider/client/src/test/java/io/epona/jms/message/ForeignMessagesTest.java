@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ForeignMessagesTest {
-    /** The message as another provider's class: it has the JMS interfaces, and nothing else, in common with ours. */
+    /** Wraps the message as another provider's class, which shares only the JMS interfaces with ours. */
     private static Message foreign(EponaMessage message, Map<String, Object> overridden) {
         Class<?>[] interfaces = message.getClass() == EponaMessage.class
                 ? new Class<?>[] {Message.class}
@@ -96,7 +96,7 @@ class ForeignMessagesTest {
     }
 
     @Test
-    void shouldLeaveOutWhatOnlyTheOtherProviderUnderstands() throws JMSException {
+    void shouldOmitProviderSpecificContent() throws JMSException {
         EponaMessage original = Messages.empty();
         original.setStringProperty("JMSXGroupID", "group");
         original.setIntProperty("JMS_Other_Flag", 1);
@@ -116,7 +116,7 @@ class ForeignMessagesTest {
     }
 
     @Test
-    void shouldRefuseWhatTheSpecificationDoesNotAllow() {
+    void shouldRejectWhatTheSpecificationDoesNotAllow() {
         Map<String, Object> overridden = Map.of(
                 "getPropertyNames",
                 Collections.enumeration(List.of("not an identifier")),

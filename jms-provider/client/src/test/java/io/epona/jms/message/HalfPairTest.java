@@ -15,7 +15,7 @@ class HalfPairTest {
 
     @ParameterizedTest
     @ValueSource(strings = {HIGH, SWAPPED, LONG})
-    void shouldArriveInTexts(String text) throws JMSException {
+    void shouldSurviveInTextBodies(String text) throws JMSException {
         EponaTextMessage message = Messages.text();
         message.setText(text.repeat(100));
 
@@ -24,7 +24,7 @@ class HalfPairTest {
 
     @ParameterizedTest
     @ValueSource(strings = {HIGH, SWAPPED, LONG})
-    void shouldArriveInHeadersAndProperties(String text) throws JMSException {
+    void shouldSurviveInHeadersAndProperties(String text) throws JMSException {
         EponaTextMessage message = Messages.text();
         message.setJMSCorrelationID(text);
         message.setJMSType(text);
@@ -39,7 +39,7 @@ class HalfPairTest {
 
     @ParameterizedTest
     @ValueSource(strings = {HIGH, SWAPPED, LONG})
-    void shouldArriveInMapsAndStreams(String text) throws JMSException {
+    void shouldSurviveInMapsAndStreams(String text) throws JMSException {
         EponaMapMessage map = Messages.map();
         map.setString(text, text);
         EponaStreamMessage stream = Messages.stream();

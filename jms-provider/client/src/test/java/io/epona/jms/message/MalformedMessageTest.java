@@ -22,7 +22,7 @@ class MalformedMessageTest {
     }
 
     @Test
-    void shouldRefuseEveryTruncation() throws JMSException {
+    void shouldRejectEveryTruncation() throws JMSException {
         for (EponaMessage message : SampleMessages.all().values()) {
             byte[] encoded = Wire.encoded(message);
             for (int length = 0; length < encoded.length; length++) {
@@ -33,7 +33,7 @@ class MalformedMessageTest {
     }
 
     @Test
-    void shouldRefuseTruncatedValuesWhenTheyAreRead() throws JMSException {
+    void shouldRejectTruncatedValuesWhenTheyAreRead() throws JMSException {
         for (String kind : new String[] {"map", "stream"}) {
             byte[] values = encodedBody(SampleMessages.all().get(kind));
             for (int length = 1; length < values.length; length++) {
@@ -105,7 +105,7 @@ class MalformedMessageTest {
     }
 
     @Test
-    void shouldNotBelieveAbsurdLengthsAndCounts() throws JMSException {
+    void shouldRejectAbsurdLengthsAndCounts() throws JMSException {
         byte[] encoded = Wire.encoded(SampleMessages.all().get("stream"));
         int bodyLengthAt = 8 + 30 + 5 * Short.BYTES + Integer.BYTES;
         for (int absurd : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, encoded.length}) {
@@ -123,7 +123,7 @@ class MalformedMessageTest {
     }
 
     @Test
-    void shouldRefuseOtherTemplatesSchemasAndShortBlocks() throws JMSException {
+    void shouldRejectOtherTemplatesSchemasAndShortBlocks() throws JMSException {
         byte[] encoded = Wire.encoded(Messages.empty());
         for (int at : new int[] {0, 2, 4}) {
             byte[] bytes = encoded.clone();
@@ -133,7 +133,7 @@ class MalformedMessageTest {
     }
 
     @Test
-    void shouldRefuseUnknownKindsAndPriorities() throws JMSException {
+    void shouldRejectUnknownKindsAndPriorities() throws JMSException {
         byte[] encoded = Wire.encoded(Messages.empty());
         for (int at = 8 + 2; at < 8 + 6; at++) {
             for (int value : new int[] {10, 254, 255}) {

@@ -64,7 +64,7 @@ class MessageHeadersTest {
     }
 
     @Test
-    void shouldTellAbsentFromEmpty() throws JMSException {
+    void shouldDistinguishAbsentFromEmpty() throws JMSException {
         EponaMessage sent = Messages.empty();
         sent.setJMSType("");
         sent.setJMSCorrelationID("");
@@ -121,7 +121,7 @@ class MessageHeadersTest {
     }
 
     @Test
-    void shouldSayWhetherItIsRedelivered() throws JMSException {
+    void shouldReportRedelivery() throws JMSException {
         byte[] encoded = Wire.encoded(Messages.empty());
 
         assertFalse(Wire.decoded(encoded, 1).getJMSRedelivered());
@@ -147,7 +147,7 @@ class MessageHeadersTest {
     }
 
     @Test
-    void shouldRefuseDestinationsOfOtherProviders() throws JMSException {
+    void shouldRejectDestinationsOfOtherProviders() throws JMSException {
         EponaMessage message = Messages.empty();
         Destination foreign = new Destination() {};
 

@@ -45,7 +45,7 @@ class MessageLimitsTest {
     }
 
     @Test
-    void shouldRefuseFarTooLongBodiesOfEveryKind() throws JMSException {
+    void shouldRejectOversizedBodiesOfEveryKind() throws JMSException {
         byte[] tenMegabytes = new byte[10 * 1024 * 1024];
         EponaTextMessage text = Messages.text();
         text.setText("ä".repeat(Protocol.MAX_MESSAGE_LENGTH - 100));
@@ -67,7 +67,7 @@ class MessageLimitsTest {
     }
 
     @Test
-    void shouldEncodeTheNextMessageAfterARefusal() throws JMSException {
+    void shouldEncodeTheNextMessageAfterARejection() throws JMSException {
         MessageEncoder encoder = new MessageEncoder();
         NioBuffer buffer = NioBuffer.growable(16);
         EponaTextMessage text = Messages.text();
@@ -114,7 +114,7 @@ class MessageLimitsTest {
     }
 
     @Test
-    void shouldCostAReceiverTheSameHoweverLongTheMessage() throws JMSException {
+    void shouldHaveConstantReceiveCostForAnyMessageSize() throws JMSException {
         EponaBytesMessage sent = Messages.bytes();
         sent.setStringProperty("property", "x".repeat(1_000_000));
         sent.writeBytes(new byte[4_000_000]);

@@ -66,7 +66,7 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void shouldPassReceivedPropertiesOn() throws JMSException {
+    void shouldForwardReceivedProperties() throws JMSException {
         EponaMessage untouched = Wire.received(Wire.received(withProperties(everyKind())));
         assertEquals("grüße \uD83D\uDE00", untouched.getStringProperty("aText"));
 
@@ -148,7 +148,7 @@ class MessagePropertiesTest {
                 "JMSPriority",
                 "JMS"
             })
-    void shouldRefuseNamesThatSelectorsCannotReferToOrThatAreReserved(String name) {
+    void shouldRejectNamesThatSelectorsCannotReferToOrThatAreReserved(String name) {
         EponaMessage message = Messages.empty();
 
         JMSException refused = assertThrows(MessageFormatException.class, () -> message.setIntProperty(name, 1));
@@ -167,7 +167,7 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void shouldRefuseValuesOfOtherClasses() {
+    void shouldRejectValuesOfOtherClasses() {
         EponaMessage message = Messages.empty();
         for (Object value : new Object[] {'c', new byte[1], new Object(), List.of()}) {
             assertThrows(MessageFormatException.class, () -> message.setObjectProperty("a", value));
@@ -175,7 +175,7 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void shouldTreatWhatIsNotSetAsNull() throws JMSException {
+    void shouldTreatUnsetPropertiesAsNull() throws JMSException {
         EponaMessage message = Messages.empty();
         message.setStringProperty("isNull", null);
         for (String name : new String[] {"isNull", "isAbsent"}) {

@@ -38,7 +38,7 @@ class ObjectFilterTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"com..acme", ".com", "com.", "com.a*", "com.*.Order", "***", "com acme", "a;b", "!com.acme.*"})
-    void shouldRefuseWhatHasAnotherForm(String pattern) {
+    void shouldRejectMalformedPatterns(String pattern) {
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class, () -> ObjectFilter.standard().allowing(pattern));
 
@@ -46,7 +46,7 @@ class ObjectFilterTest {
     }
 
     @Test
-    void shouldReadAListAndNothing() {
+    void shouldParseAListAndAnEmptyList() {
         ObjectFilter standard = ObjectFilter.standard();
 
         assertEquals(standard, standard.allowing((String) null));

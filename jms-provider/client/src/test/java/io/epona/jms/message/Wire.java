@@ -26,7 +26,7 @@ final class Wire {
         return new MessageDecoder().decode(encoded, 0, encoded.length, deliveryCount);
     }
 
-    /** What a receiver gets, with its bytes in the middle of others. */
+    /** Decodes the message as a receiver would, from the middle of a larger buffer. */
     @SuppressWarnings("unchecked")
     static <T extends EponaMessage> T received(T sent) throws JMSException {
         byte[] encoded = encoded(sent, 3);

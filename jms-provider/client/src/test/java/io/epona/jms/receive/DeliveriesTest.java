@@ -44,7 +44,7 @@ class DeliveriesTest {
         }
     }
 
-    /** What is sent to the broker now, as {@code from-to}. */
+    /** The ranges sent to the broker now, as {@code from-to}. */
     private List<String> sent() {
         List<AckRange> ranges = new ArrayList<>();
         deliveries.sendAcknowledgements(null, ranges);
@@ -53,7 +53,7 @@ class DeliveriesTest {
     }
 
     @Test
-    void shouldHoldWhatIsNotConfirmed() {
+    void shouldKeepUnconfirmedDeliveries() {
         add(1, 2, 3);
         show(2);
         deliveries.acknowledge(1);
@@ -85,7 +85,7 @@ class DeliveriesTest {
     }
 
     @Test
-    void shouldAcknowledgeInOneRangeOverWhatIsMissing() {
+    void shouldAcknowledgeOneRangeAcrossGaps() {
         add(1, 2, 5, 9);
         show(3);
 
@@ -118,7 +118,7 @@ class DeliveriesTest {
     }
 
     @Test
-    void shouldForgetWhatWasGivenBack() {
+    void shouldForgetReleasedDeliveries() {
         add(1, 2, 3);
         show(2);
         deliveries.acknowledge(1);
@@ -133,7 +133,7 @@ class DeliveriesTest {
     }
 
     @Test
-    void shouldTellWhichRefusedOnesWereSeen() {
+    void shouldReportWhichRejectedDeliveriesTheApplicationSaw() {
         add(1, 2, 3, 4, 5);
         show(3);
         deliveries.acknowledge(1);
@@ -164,7 +164,7 @@ class DeliveriesTest {
     }
 
     @Test
-    void shouldNotHoldNonPersistentOnesThatTheBrokerHasLost() {
+    void shouldDropNonPersistentDeliveriesThatTheBrokerLost() {
         Delivery shown = new Delivery(1, 101, 1, false, new byte[10]);
         deliveries.add(shown);
         deliveries.add(new Delivery(2, 102, 1, false, new byte[10]));

@@ -33,7 +33,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldShowWhatIsLeftInOrder() {
+    void shouldListRemainingDeliveriesInOrder() {
         add(1, 5);
 
         assertEquals(2, deliveries.remove(2, 3));
@@ -45,7 +45,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldBeginAndEndWithWhatIsThere() {
+    void shouldStartAndEndAtExistingEntries() {
         add(1, 6);
         deliveries.remove(2, 2);
         deliveries.remove(5, 5);
@@ -58,7 +58,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldTakeNothingTwice() {
+    void shouldIgnoreDuplicates() {
         add(1, 3);
         assertEquals(1, deliveries.remove(2, 2));
 
@@ -69,7 +69,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldNotNameMessagesThatAreLost() {
+    void shouldNotListLostMessages() {
         add(1, 2);
         deliveries.add(3, 103, false);
         add(4, 4);
@@ -87,7 +87,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldKeepOneThatWasOvertakenInItsPlace() {
+    void shouldKeepAnOvertakenDeliveryInPosition() {
         add(1, 2);
         add(6, 8);
 
@@ -98,7 +98,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldKnowWhatIsAcknowledged() {
+    void shouldTrackAcknowledgedDeliveries() {
         add(1, 5);
         assertTrue(deliveries.acknowledge(2));
         assertFalse(deliveries.acknowledge(2));
@@ -139,7 +139,7 @@ class ShownDeliveriesTest {
     }
 
     @Test
-    void shouldDoAsASortedMapDoes() {
+    void shouldBehaveLikeASortedMap() {
         long seed = Long.getLong("epona.seed", System.nanoTime());
         Random random = new Random(seed);
         TreeMap<Long, Long> expected = new TreeMap<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class WaitingDeliveriesTest {
     private static final int STEPS = 20_000;
 
-    /** Consumers of a session share a table, so each has to find its own, whatever the others do. */
+    /** The consumers of a session share a table, so each must find its own entries regardless of the others. */
     @Test
     void shouldKeepTheOrderOfEachConsumer() {
         WaitingTable table = new WaitingTable();
@@ -60,7 +60,7 @@ class WaitingDeliveriesTest {
     }
 
     @Test
-    void shouldGiveThoseOfHigherPriorityFirst() {
+    void shouldReturnHigherPrioritiesFirst() {
         long seed = Long.getLong("epona.seed", System.nanoTime());
         Random random = new Random(seed);
         WaitingTable table = new WaitingTable();

@@ -40,7 +40,7 @@ class SendLogTest {
     }
 
     @Test
-    void shouldRefuseOneSequenceWithoutSettlingThoseBefore() {
+    void shouldRejectOneSequenceWithoutSettlingEarlierOnes() {
         log.addSend(bytes("1"));
         log.addSend(bytes("2"));
 
@@ -54,7 +54,7 @@ class SendLogTest {
     }
 
     @Test
-    void shouldTakeARefusalOfWhatIsSettledAsOldNews() {
+    void shouldIgnoreARejectionOfASettledSend() {
         log.addSend(bytes("1"));
         log.confirmTo(1);
 

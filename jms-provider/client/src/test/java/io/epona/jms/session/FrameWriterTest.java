@@ -23,7 +23,7 @@ class FrameWriterTest implements FrameLink {
         loop.shutdownGracefully(0, TIMEOUT_NS, TimeUnit.NANOSECONDS).awaitUninterruptibly();
     }
 
-    /** Each comes while the flush ends that the one before was for. */
+    /** Each task arrives while the flush for the previous one is finishing. */
     @Test
     void shouldRunEachTaskBeforeAFlushAlthoughNothingElseIsWritten() {
         writer.attach(this);

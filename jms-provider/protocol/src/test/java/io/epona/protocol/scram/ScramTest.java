@@ -21,7 +21,7 @@ class ScramTest {
 
     /** The example of RFC 7677, section 3. */
     @Test
-    void shouldSayWhatTheSpecificationSays() throws ScramException {
+    void shouldMatchTheRfcExample() throws ScramException {
         ScramClient client = new ScramClient("user", "rOprNGfwEbeRWgbNEkqO");
         assertEquals("n,,n=user,r=rOprNGfwEbeRWgbNEkqO", client.first());
 
@@ -43,7 +43,7 @@ class ScramTest {
     }
 
     @Test
-    void shouldRefuseAWrongPassword() throws ScramException {
+    void shouldRejectAWrongPassword() throws ScramException {
         ScramClient client = new ScramClient("user");
         ScramServer server = ScramServer.begin(client.first());
 
@@ -51,7 +51,7 @@ class ScramTest {
     }
 
     @Test
-    void shouldTakeAPasswordHoweverItsCharactersAreComposed() throws ScramException {
+    void shouldNormalizeUnicodePasswords() throws ScramException {
         ScramClient client = new ScramClient("user");
         ScramServer server = ScramServer.begin(client.first());
         ScramVerifier composed = ScramVerifier.of("caf\u00e9".toCharArray(), SALT, 4096);
@@ -60,14 +60,14 @@ class ScramTest {
     }
 
     @Test
-    void shouldPassOnNamesWithCommasAndEqualsSigns() throws ScramException {
+    void shouldPreserveNamesWithCommasAndEqualsSigns() throws ScramException {
         assertEquals(
                 "a=2C,b=", ScramServer.begin(new ScramClient("a=2C,b=").first()).user());
         assertThrows(ScramException.class, () -> ScramServer.begin("n,,n=a=b,r=x"));
     }
 
     @Test
-    void shouldNotTakeAnImpostorForTheServer() throws ScramException {
+    void shouldRejectAServerImpostor() throws ScramException {
         ScramClient client = new ScramClient("user");
         ScramServer server = ScramServer.begin(client.first());
         client.proof(server.challenge(verifier), keys("pencil"));
@@ -79,14 +79,14 @@ class ScramTest {
     }
 
     @Test
-    void shouldNotTakeAnAnswerBeforeTheChallenge() {
+    void shouldRejectAResponseBeforeTheChallenge() {
         ScramClient client = new ScramClient("user");
 
         assertThrows(ScramException.class, () -> client.checkServer("v=AAAA"));
     }
 
     @Test
-    void shouldRefuseChallengesThatAreTooWeakOrTooCostlyOrNotItsOwn() {
+    void shouldRejectWeakCostlyOrMismatchedChallenges() {
         ScramClient client = new ScramClient("user", "abc");
         String[] refused = {
             "r=abcd,s=AAAA,i=4095",
@@ -104,7 +104,7 @@ class ScramTest {
     }
 
     @Test
-    void shouldRefuseProofsOfAnotherAttempt() throws ScramException {
+    void shouldRejectProofsOfAnotherAttempt() throws ScramException {
         ScramServer server = ScramServer.begin("n,,n=user,r=abc", "def");
         server.challenge(verifier);
         String[] refused = {
@@ -116,7 +116,7 @@ class ScramTest {
     }
 
     @Test
-    void shouldChallengeAnUnknownUserAlwaysInTheSameWay() throws ScramException {
+    void shouldChallengeAnUnknownUserDeterministically() throws ScramException {
         ScramDecoys decoys = new ScramDecoys(4096);
         assertEquals(decoys.of("nobody").text(), decoys.of("nobody").text());
         assertNotEquals(decoys.of("nobody").text(), decoys.of("somebody").text());
@@ -127,7 +127,7 @@ class ScramTest {
     }
 
     @Test
-    void shouldKeepAVerifierAsText() {
+    void shouldRoundTripAVerifierAsText() {
         assertEquals(verifier.text(), ScramVerifier.parse(verifier.text()).text());
         assertEquals(4096, ScramVerifier.parse(verifier.text()).iterations());
         assertFalse(verifier.text().contains("pencil"));
@@ -135,7 +135,7 @@ class ScramTest {
     }
 
     @Test
-    void shouldRefuseTextThatIsNoVerifierWithoutRepeatingIt() {
+    void shouldRejectAnInvalidVerifierWithoutEchoingIt() {
         String[] refused = {"pencil", "SCRAM-SHA-256$4095:AAAA$AAAA:AAAA", "SCRAM-SHA-256$4096:AAAA$AAAA:AAAA"};
         for (String text : refused) {
             IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> ScramVerifier.parse(text));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class BeginningTest {
     @Test
-    void shouldReadTimesAgesAndMessages() {
+    void shouldParseTimesAgesAndMessages() {
         assertEquals(Beginning.NOW, Beginning.parse("end").position());
         assertEquals(Beginning.OLDEST, Beginning.parse("start").position());
         assertEquals(1_000_000, Beginning.parse("1970-01-01T00:00:01Z").position());
@@ -18,7 +18,7 @@ class BeginningTest {
     }
 
     @Test
-    void shouldSayWhatABeginningLooksLike() {
+    void shouldDescribeTheStartPositionSyntax() {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> Beginning.parse("yesterday"));
         assertTrue(e.getMessage().contains("allowed=2026-12-19T10:00:00Z"), e.getMessage());
         assertTrue(e.getMessage().endsWith(",-7d,start,end,ID:..."), e.getMessage());

@@ -39,7 +39,7 @@ class TextLinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void shouldReadTheSameWithAMarkAndWithout(String charset) throws IOException {
+    void shouldReadTheSameWithAndWithoutABom(String charset) throws IOException {
         assertEquals(LINES, read(TEXT, Charset.forName(charset)));
         assertEquals(LINES, read("\uFEFF" + TEXT, Charset.forName(charset)));
         assertEquals(LINES, read("\uFEFF" + TEXT + "\r\n", Charset.forName(charset)));
@@ -49,7 +49,7 @@ class TextLinesTest {
     }
 
     @Test
-    void shouldNameTheLineThatAnOldCodePageHasWritten() {
+    void shouldReportTheLineInALegacyEncoding() {
         String text = "a\nb\n" + "c".repeat(20_000) + "\nf\u00fcr\nd";
         UTFDataFormatException e =
                 assertThrows(UTFDataFormatException.class, () -> read(text, StandardCharsets.ISO_8859_1));
@@ -58,13 +58,13 @@ class TextLinesTest {
     }
 
     @Test
-    void shouldRefuseHalfOfACharacterAtTheEnd() {
+    void shouldRejectATruncatedLastCharacter() {
         byte[] cut = {'a', 0, '\n', 0, 'b'};
         assertThrows(UTFDataFormatException.class, () -> read(new ByteArrayInputStream(cut)));
     }
 
     @Test
-    void shouldGiveEachLineAsSoonAsItIsTyped() throws IOException {
+    void shouldReturnEachLineAsSoonAsItIsTyped() throws IOException {
         PipedOutputStream keyboard = new PipedOutputStream();
         try (TextLines lines = new TextLines(new PipedInputStream(keyboard), "file=x")) {
             for (String line : new String[] {"", "a", "\u00e4b"}) {

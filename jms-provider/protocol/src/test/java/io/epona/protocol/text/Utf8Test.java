@@ -27,12 +27,12 @@ class Utf8Test {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "gr\u00fc\u00dfe", "\u0000\uFFFF\uFFFD", "\uD83D\uDC0E"})
-    void shouldWriteOrdinaryTextAsEverybodyDoes(String text) {
+    void shouldEncodeOrdinaryTextAsStandardUtf8(String text) {
         assertArrayEquals(text.getBytes(StandardCharsets.UTF_8), Utf8.encode(text));
     }
 
     @Test
-    void shouldReadWhatItHasWrittenWhateverTheText() {
+    void shouldRoundTripAnyText() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         for (int i = 0; i < 100_000; i++) {
@@ -48,7 +48,7 @@ class Utf8Test {
     }
 
     @Test
-    void shouldReadWhateverComes() {
+    void shouldDecodeArbitraryBytes() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         byte[] likely = {(byte) 0xED, (byte) 0xA0, (byte) 0xBD, (byte) 0xF0, 'a', (byte) 0xC3};
@@ -65,7 +65,7 @@ class Utf8Test {
     }
 
     @Test
-    void shouldTellTextFromOtherBytes() {
+    void shouldDistinguishTextFromBinary() {
         assertNull(Utf8.decodeExactly(new byte[] {'a', (byte) 0xE4}));
         assertEquals("a\uFFFD", Utf8.decode(new byte[] {'a', (byte) 0xE4}));
     }

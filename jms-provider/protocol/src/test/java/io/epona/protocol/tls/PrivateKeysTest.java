@@ -11,7 +11,7 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
 class PrivateKeysTest {
-    /** Made for this test by {@code openssl pkcs8 -topk8}, with the password {@code secret}. */
+    /** Generated for this test by {@code openssl pkcs8 -topk8}, with the password {@code secret}. */
     private static final PemBlock ENCRYPTED =
             new PemBlock("ENCRYPTED PRIVATE KEY", Base64.getDecoder().decode("""
             MIHsMFcGCSqGSIb3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAgKxs9dMXaQjQICCAAw\

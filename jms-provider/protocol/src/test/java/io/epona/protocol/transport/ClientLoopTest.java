@@ -24,7 +24,7 @@ class ClientLoopTest {
         loop.shutdownGracefully(0, LONG_NS, TimeUnit.NANOSECONDS).awaitUninterruptibly();
     }
 
-    /** Asks one thing after the other until this thread is to run the loop. */
+    /** Issues requests one at a time until this thread gets to run the loop. */
     private void borrow() {
         while (!loop.tryLead()) {
             loop.beginWait();
@@ -33,7 +33,7 @@ class ClientLoopTest {
     }
 
     private void onLoan(Runnable test) {
-        // It starts with its first task.
+        // The loop starts with its first task.
         askWhoRuns().join();
         assertTimeoutPreemptively(TIMEOUT, () -> {
             borrow();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FreshQueueTest {
     @Test
-    void shouldGiveBackWhatWasAddedInOrder() {
+    void shouldReturnElementsInInsertionOrder() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         FreshQueue<Integer> queue = new FreshQueue<>();
@@ -39,7 +39,7 @@ class FreshQueueTest {
     }
 
     @Test
-    void shouldTakeOutOneWhereverItStands() {
+    void shouldRemoveAnElementAtAnyPosition() {
         FreshQueue<String> queue = new FreshQueue<>();
         queue.remove("a");
         List.of("a", "b", "c").forEach(queue::add);

@@ -42,7 +42,7 @@ final class LinkRecorder implements FrameListener {
         return link.get();
     }
 
-    /** Has the link read nothing more from the next frame on. */
+    /** Pauses reading at the next frame. */
     void pauseAtNextFrame() {
         isPausing = true;
     }
@@ -115,7 +115,7 @@ final class LinkRecorder implements FrameListener {
 
     @Override
     public void onFramesEnd() {
-        // Nothing is kept back until then.
+        // Nothing is buffered until then.
     }
 
     @Override

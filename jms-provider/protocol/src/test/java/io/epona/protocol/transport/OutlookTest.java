@@ -28,7 +28,7 @@ class OutlookTest implements FrameListener, Outlook {
     private static final int FRAME_COUNT = 500;
 
     private final EventLoopGroup loop = Transports.newServerLoop("test-outlook");
-    /** Seen, and not handed over yet. */
+    /** Frames previewed but not yet dispatched. */
     private final Queue<Long> ahead = new ArrayDeque<>();
 
     private final BlockingQueue<Long> handedOver = new LinkedBlockingQueue<>();
@@ -61,7 +61,7 @@ class OutlookTest implements FrameListener, Outlook {
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         long frame = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN) + length;
-        // One that comes alone need not be seen before.
+        // A frame that arrives alone need not be previewed.
         if (!ahead.isEmpty() && (ahead.remove() != frame || !isFetched)) {
             wrongCount.incrementAndGet();
         }
@@ -91,7 +91,7 @@ class OutlookTest implements FrameListener, Outlook {
     }
 
     @Test
-    void shouldShowFramesBeforeTheyAreHandedOver() throws Exception {
+    void shouldPreviewFramesBeforeDispatch() throws Exception {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", 0);
         Channel channel = Transports.listen(address, new Transports.Endpoint(loop.next(), link -> this))
                 .sync()

@@ -29,7 +29,7 @@ class SharedSocketTest {
 
     private final EventLoopGroup serverLoop = Transports.newServerLoop("test-server");
     private final EventLoopGroup clientLoop = Transports.newClientLoop("test-client");
-    /** The server's side of each link, in the order in which they came. */
+    /** The server side of each link, in accept order. */
     private final BlockingQueue<LinkRecorder> accepted = new LinkedBlockingQueue<>();
 
     private Channel server;
@@ -69,7 +69,7 @@ class SharedSocketTest {
         });
     }
 
-    /** Connects a socket on which both sides have welcomed each other. */
+    /** Connects a socket and completes the handshake. */
     private LinkRecorder connect() throws Exception {
         LinkRecorder client = new LinkRecorder(clientLoop);
         Transports.connect(
@@ -117,7 +117,7 @@ class SharedSocketTest {
     }
 
     @Test
-    void shouldBringEachFrameToItsLink() throws Exception {
+    void shouldRouteEachFrameToItsLink() throws Exception {
         List<Pair> pairs = connect(5);
         for (int i = 0; i < 2_000; i++) {
             Pair pair = pairs.get(i * 7 % 5);
@@ -137,7 +137,7 @@ class SharedSocketTest {
     }
 
     @Test
-    void shouldEndALinkByItself() throws Exception {
+    void shouldCloseOneLinkIndependently() throws Exception {
         List<Pair> pairs = connect(4);
 
         pairs.get(0).client().link().close();
@@ -173,7 +173,7 @@ class SharedSocketTest {
     }
 
     @Test
-    void shouldEndAllLinksWhenThePeerIsGone() throws Exception {
+    void shouldCloseAllLinksWhenThePeerIsGone() throws Exception {
         List<Pair> pairs = connect(3);
 
         pairs.get(1).client().link().drop();
@@ -185,7 +185,7 @@ class SharedSocketTest {
     }
 
     @Test
-    void shouldSayWhatWasWrittenAndThenCloseTheSocketWithAllLinks() throws Exception {
+    void shouldFlushAndThenCloseTheSocketWithAllLinks() throws Exception {
         List<Pair> pairs = connect(3);
 
         for (Pair pair : pairs) {
@@ -206,13 +206,13 @@ class SharedSocketTest {
         }
         LinkRecorder late = new LinkRecorder(clientLoop);
         if (open(pairs.get(0).client(), Protocol.MAX_LINKS, late)) {
-            // The ends of the links came before that of the socket.
+            // The links were closed before the socket.
             late.awaitClosed();
         }
     }
 
     @Test
-    void shouldOpenNothingBesideALinkThatIsClosedToOthers() throws Exception {
+    void shouldNotOpenAnotherLinkBesideAnExclusiveOne() throws Exception {
         List<Pair> pairs = connect(2);
 
         on(clientLoop, () -> {
@@ -226,7 +226,7 @@ class SharedSocketTest {
     }
 
     @Test
-    void shouldKeepToTheLimitOfLinks() throws Exception {
+    void shouldEnforceTheLinkLimit() throws Exception {
         List<Pair> pairs = connect(3);
 
         assertFalse(open(pairs.get(0).client(), 3, new LinkRecorder(clientLoop)));
@@ -234,7 +234,7 @@ class SharedSocketTest {
     }
 
     @Test
-    void shouldNotShareASocketBeforeThePeersKnowEachOther() throws Exception {
+    void shouldNotShareASocketBeforeTheHandshake() throws Exception {
         LinkRecorder client = connect();
         LinkRecorder peer = accepted();
         assertFalse(open(client, Protocol.MAX_LINKS, new LinkRecorder(clientLoop)));

@@ -103,7 +103,7 @@ class TransportBudgetsTest {
         }
     }
 
-    /** Begins a long frame, and waits until that holds its reservation or waits for one. */
+    /** Starts a long frame and waits until it holds or awaits a reservation. */
     private Client beginLongFrame() throws Exception {
         long before = onLoop(budgets::bufferBytes);
         Client client = establish();
@@ -186,7 +186,7 @@ class TransportBudgetsTest {
     }
 
     @Test
-    void shouldCloseSocketsBeyondThoseThatCanWait() throws Exception {
+    void shouldCloseSocketsBeyondTheWaitingLimit() throws Exception {
         listen(16, NEVER_MS);
         beginLongFrame();
         Client waiting = beginLongFrame();

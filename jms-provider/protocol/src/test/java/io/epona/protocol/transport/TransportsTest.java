@@ -39,7 +39,7 @@ class TransportsTest {
     @EnabledOnOs(
             value = OS.LINUX,
             architectures = {"amd64", "aarch64"})
-    void shouldHaveTheNativeTransportOfLinux() {
+    void shouldUseTheNativeTransportOnLinux() {
         assertTrue(Epoll.isAvailable(), () -> "native library: " + Epoll.unavailabilityCause());
     }
 
@@ -115,7 +115,7 @@ class TransportsTest {
         sender.write(many);
         assertArrayEquals(many[0], paused.frame());
         for (int i = 0; i < many.length; i++) {
-            // The loop of both links goes round at least once.
+            // Forces at least one iteration of the loop that serves both links.
             asker.write(many[0]);
             lively.frame();
         }
@@ -154,7 +154,7 @@ class TransportsTest {
     }
 
     @Test
-    void shouldPutFramesTogetherHoweverTheyAreCut() throws Exception {
+    void shouldReassembleArbitrarilyFragmentedFrames() throws Exception {
         LinkRecorder server = new LinkRecorder(serverLoop);
         Channel channel = listen(server);
         byte[] frame = frame(100, 1);
@@ -179,7 +179,7 @@ class TransportsTest {
     }
 
     @Test
-    void shouldRefuseALengthThatIsNotAllowed() throws Exception {
+    void shouldRejectAnInvalidFrameLength() throws Exception {
         LinkRecorder server = new LinkRecorder(serverLoop);
         Channel channel = listen(server);
         for (int length : new int[] {Integer.MIN_VALUE, 7, Protocol.MAX_HANDSHAKE_FRAME_LENGTH + 1}) {
