@@ -73,7 +73,7 @@ class AcknowledgeWireTest {
         return client;
     }
 
-    /** The sequences that are confirmed until a send that follows is, which comes behind all that was due before. */
+    /** Sends a message as a barrier, and returns the acknowledgement sequences confirmed before it. */
     private static List<Long> confirmedMeanwhile(WireClient client, long sendSequence) throws IOException {
         client.send(1, sendSequence, false, "others", "last");
         List<Long> confirmed = new ArrayList<>();
@@ -94,7 +94,7 @@ class AcknowledgeWireTest {
     }
 
     @Test
-    void shouldConfirmWhenAsked() throws Exception {
+    void shouldConfirmOnRequest() throws Exception {
         try (WireClient client = receive(Protocol.VERSION)) {
             for (int i = 1; i < COUNT; i++) {
                 client.acknowledge(1, i, 1, i, i);
@@ -111,7 +111,7 @@ class AcknowledgeWireTest {
 
     @Test
     @Timeout(60)
-    void shouldWriteSoonWhatNobodyAsksFor() throws Exception {
+    void shouldWriteAcknowledgementsPromptlyWithoutAConfirmationRequest() throws Exception {
         try (WireClient client = receive(Protocol.VERSION)) {
             long before = logEnd();
             client.acknowledge(1, 1, 1, 1, COUNT);
@@ -128,7 +128,7 @@ class AcknowledgeWireTest {
     }
 
     @Test
-    void shouldTakeRepetitionsOfWhatItHasAndOfWhatItHasNot() throws Exception {
+    void shouldAcceptRepeatedKnownAndUnknownAcknowledgements() throws Exception {
         try (WireClient client = receive(Protocol.VERSION)) {
             for (int i = 1; i <= COUNT / 2; i++) {
                 client.acknowledge(1, i, 1, i, i);

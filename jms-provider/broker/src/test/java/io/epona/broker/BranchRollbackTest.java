@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a rollback gives back, before the disk knows of it and afterwards. */
 class BranchRollbackTest {
-    /** With it the disk syncs only when the test says so. */
+    /** With this source of randomness the disk syncs only on the test's request. */
     private static final class Never extends Random {
         private static final long serialVersionUID = 1;
 
@@ -25,10 +25,10 @@ class BranchRollbackTest {
 
     private final SimulatedBroker broker = new SimulatedBroker(new Never());
 
-    /** Brings the broker what the client has said; how many messages it delivers upon that. */
+    /** Passes the client's frames to the broker and returns the number of resulting deliveries. */
     private int deliveries(SimulatedSocket socket, WireClient wire) throws IOException {
         while (socket.carry()) {
-            // It goes on with the next.
+            // Continue with the next frame.
         }
         broker.cycle();
         int count = 0;
@@ -39,7 +39,7 @@ class BranchRollbackTest {
     }
 
     @Test
-    void shouldHandOutWhatAPreparedBranchHadWhenItsRollbackIsDurable() throws Exception {
+    void shouldRedeliverMessagesOfAPreparedBranchOnceItsRollbackIsDurable() throws Exception {
         broker.start();
         SimulatedSocket socket = new SimulatedSocket(broker);
         socket.connect();

@@ -21,9 +21,9 @@ final class BranchScript implements Script {
     private SimulatedBranch branch;
     private int branchCount;
     private int request;
-    /** Whether others have something that it has consumed. */
+    /** Whether a message that the branch consumed has been reassigned. */
     private boolean isDoomed;
-    /** Whether the broker may have rolled it back while the client was away for too long. */
+    /** Whether the broker may have rolled the branch back because the client was disconnected for too long. */
     private boolean isInDanger;
 
     BranchScript(SimulatedSession session) {
@@ -68,7 +68,7 @@ final class BranchScript implements Script {
         List<Long> deliveries = session.settled().getOrDefault((long) branchCount, List.of());
         branch.writeEnd(session.wire(), session.number(), isDoomed, deliveries);
         if (isDoomed || isInDanger) {
-            // The broker gives them to others before the client hears that the branch is rolled back.
+            // The broker redelivers them to others before the client learns of the rollback.
             branch.consumed().forEach(each -> each.leave(session));
         }
     }

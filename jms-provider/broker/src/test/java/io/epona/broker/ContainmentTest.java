@@ -52,7 +52,7 @@ class ContainmentTest {
     @ParameterizedTest
     @ValueSource(strings = {"report", "destinations", "subscriptions", "branches", "browse"})
     @ExpectsBackgroundFailure("planted")
-    void shouldFailAReadOnlyRequestAndNothingElse(String kind) throws IOException {
+    void shouldFailOnlyTheReadOnlyRequest(String kind) throws IOException {
         socket.onNextWrite(BUG);
 
         request(kind);
@@ -80,7 +80,7 @@ class ContainmentTest {
     }
 
     @Test
-    void shouldNotMistakeABoundsErrorInAChangeForATruncatedFrame() {
+    void shouldNotMistakeABoundsErrorInAStateChangeForATruncatedFrame() {
         broker.onNextTime(() -> new NioBuffer().getInt(0));
 
         assertThrows(IndexOutOfBoundsException.class, () -> socket.client().send(1, 3, false, "q", "half applied"));

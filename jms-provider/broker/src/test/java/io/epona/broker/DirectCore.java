@@ -50,7 +50,7 @@ final class DirectCore implements BrokerLoop, DurabilityListener {
         return core;
     }
 
-    /** A new client with session 1. */
+    /** Connects a new client and opens session 1. */
     Socket connect(String clientId) throws IOException {
         Socket socket = new Socket();
         socket.client.hello(++lastConnection, false, clientId).openSession(1, lastConnection);
@@ -84,7 +84,7 @@ final class DirectCore implements BrokerLoop, DurabilityListener {
 
     @Override
     public void onDurable(long position) {
-        // The next cycle sees it.
+        // The next cycle picks it up.
     }
 
     @Override
@@ -101,7 +101,7 @@ final class DirectCore implements BrokerLoop, DurabilityListener {
         private NioBuffer claimed;
         private boolean isClosed;
 
-        /** Writes frames; what comes back is read with {@link #take}. */
+        /** The client that writes frames; responses are read with {@link #take}. */
         WireClient client() {
             return client;
         }
@@ -110,7 +110,7 @@ final class DirectCore implements BrokerLoop, DurabilityListener {
             handler.onFrame(frame, 0, frame.capacity());
         }
 
-        /** Runs the core until it is idle, and returns the frames that have come since the last call. */
+        /** Runs the core until it is idle, and returns the frames received since the last call. */
         List<NioBuffer> take() {
             do {
                 while (!tasks.isEmpty()) {
@@ -167,7 +167,7 @@ final class DirectCore implements BrokerLoop, DurabilityListener {
 
         @Override
         public void admit() {
-            // Frames of any length come in.
+            // Frames of any length are accepted.
         }
 
         @Override

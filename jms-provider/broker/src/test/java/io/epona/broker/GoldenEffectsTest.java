@@ -29,7 +29,7 @@ class GoldenEffectsTest {
     Path directory;
 
     @Test
-    void shouldReadMessagesAndHowFarProducersGot() throws Exception {
+    void shouldReadMessagesAndProducerSequences() throws Exception {
         GoldenSegment.restore(PRODUCERS, directory);
 
         try (EponaBroker broker =
@@ -87,7 +87,7 @@ class GoldenEffectsTest {
         }
     }
 
-    /** Writes the journals into the directory given and leaves there the parts that are not empty. */
+    /** Generates the journals in the given directory and keeps their non-empty parts. */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         writeProducers(directory.resolve("producers"));

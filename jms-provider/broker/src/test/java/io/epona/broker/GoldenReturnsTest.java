@@ -49,7 +49,7 @@ class GoldenReturnsTest {
         return WireClient.body(delivery) + ":" + delivery.deliveryCount();
     }
 
-    /** Writes the journal into the directory given and leaves there the part that is not empty. */
+    /** Generates the journal in the given directory and keeps its non-empty part. */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         DeliveryPolicy policy = new DeliveryPolicy(0, 1, 1, 1, 0, "", "");
@@ -68,7 +68,7 @@ class GoldenReturnsTest {
                 delivery(lost);
                 delivery(lost);
             }
-            // One with the same id takes the place of the client that was lost, and then ends in the same way.
+            // A client with the same id replaces the lost one, and is then lost in the same way.
             consume(broker, 0).close();
         }
         GoldenSegment.keep(GOLDEN, directory);

@@ -35,7 +35,7 @@ class GoldenSubscriptionsTest {
     }
 
     @Test
-    void shouldReadSharedOnesAndOnesWithNoLocalAndPatterns() throws Exception {
+    void shouldReadSharedNoLocalAndPatternSubscriptions() throws Exception {
         GoldenSegment.restore(GOLDEN, directory);
         try (EponaBroker broker = EponaBroker.builder()
                         .dataDirectory(directory)
@@ -65,7 +65,7 @@ class GoldenSubscriptionsTest {
                 new DeliveryDecoder().wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version()));
     }
 
-    /** Writes the journal into the directory given and leaves there the part that is not empty. */
+    /** Generates the journal in the given directory and keeps its non-empty part. */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         try (EponaBroker broker =

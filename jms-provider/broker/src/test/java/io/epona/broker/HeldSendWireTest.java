@@ -48,7 +48,7 @@ class HeldSendWireTest {
     }
 
     @Test
-    void shouldBeCheckedBeforeItIsTheirTurn() throws Exception {
+    void shouldValidateBlockedSendsBeforeTheirTurn() throws Exception {
         client.send(1, 3, false, new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9, 10});
 
         client.read(DisconnectDecoder.TEMPLATE_ID);
@@ -59,7 +59,7 @@ class HeldSendWireTest {
     }
 
     @Test
-    void shouldBeSaidAgainOnAnotherSocket() throws Exception {
+    void shouldAcceptBlockedSendsResentOnAnotherSocket() throws Exception {
         client.close();
         client = new WireClient(broker.port()).hello(1, true, "").openSession(1, 1);
         client.read(SessionOpenedDecoder.TEMPLATE_ID);
@@ -75,7 +75,7 @@ class HeldSendWireTest {
     }
 
     @Test
-    void shouldLetOthersGoOn() throws Exception {
+    void shouldNotBlockOthers() throws Exception {
         try (WireClient other = open(2)) {
             other.send(1, 1, false, "others", "three").read(SendConfirmedDecoder.TEMPLATE_ID);
         }

@@ -39,7 +39,7 @@ class HeldWireTest {
     private WireClient client;
     private WireClient other;
 
-    /** A client that has received all messages of a queue, and lost its connection. */
+    /** Sets up a client that has received all messages of a queue and then lost its connection. */
     @BeforeEach
     void start() throws Exception {
         broker = EponaBroker.builder()
@@ -87,7 +87,7 @@ class HeldWireTest {
         client = connect(CONNECTION, Protocol.VERSION, true);
     }
 
-    /** Another client waits for what comes back. */
+    /** Opens a second client that waits for requeued messages. */
     private void waitWithAnother() throws IOException {
         other = connect(1234, Protocol.VERSION, false);
         other.openQueueConsumer(1, 1, "orders").credit(1, 10).read(ConsumerOpenedDecoder.TEMPLATE_ID);
@@ -121,12 +121,12 @@ class HeldWireTest {
         return new DeliveryDecoder().wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version());
     }
 
-    /** Which of the messages comes next. */
+    /** Returns which message is delivered next. */
     private int next(WireClient to) throws IOException {
         return Integer.parseInt(WireClient.body(delivery(to)).substring(1));
     }
 
-    /** The deliveries that the broker refuses at last, as it opens the consumer. */
+    /** The deliveries that the broker rejects in its final response to opening the consumer. */
     private List<Long> opened() throws IOException {
         WireClient.Frame frame = client.read(ConsumerOpenedDecoder.TEMPLATE_ID);
         List<Long> refused = new ArrayList<>();
@@ -155,7 +155,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldKeepWhatIsNamedAndGiveTheRestToOthers() throws Exception {
+    void shouldKeepClaimedDeliveriesAndRequeueTheRest() throws Exception {
         waitWithAnother();
         resume();
         open(3, 1);
@@ -172,7 +172,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldTakeWhatIsNamedAfterARestart() throws Exception {
+    void shouldAcceptClaimedDeliveriesAfterARestart() throws Exception {
         restart();
         waitWithAnother();
         resume();
@@ -189,7 +189,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldGoOnWhenTheConnectionIsLostInBetween() throws Exception {
+    void shouldSurviveAConnectionLossWhileClaiming() throws Exception {
         waitWithAnother();
         resume();
         open(5, 1);
@@ -212,7 +212,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldRefuseAtOnceWhatOthersHave() throws Exception {
+    void shouldRejectReassignedDeliveriesAtOnce() throws Exception {
         waitWithAnother();
         resume();
         open(0, 1, 2, 6);
@@ -232,7 +232,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldTakeBackWhatWasNotMentionedAndNobodyHas() throws Exception {
+    void shouldReclaimUnclaimedMessagesThatNobodyHolds() throws Exception {
         resume();
         open(0, 4, 5);
         assertEquals(List.of(), opened());
@@ -249,7 +249,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldDeliverBehindWhatIsHeld() throws Exception {
+    void shouldDeliverNewMessagesAfterUnacknowledgedOnes() throws Exception {
         resume();
         open(2, 1);
         name(2, 3);
@@ -263,7 +263,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldEndAConnectionThatNamesMoreThanItSaid() throws Exception {
+    void shouldDisconnectOnMoreClaimsThanAnnounced() throws Exception {
         resume();
         open(2, 1);
         name(2, 3, 4);
@@ -271,7 +271,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldEndAConnectionThatNamesWhatItHoldsWithoutOpeningTheConsumer() throws Exception {
+    void shouldDisconnectOnClaimsWithoutOpeningTheConsumer() throws Exception {
         resume();
         name(1);
         assertViolation();
@@ -282,7 +282,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldEndAConnectionThatNamesDeliveriesOutOfOrder() throws Exception {
+    void shouldDisconnectOnClaimsOutOfOrder() throws Exception {
         resume();
         open(2, 1, 3);
         name(3);
@@ -293,7 +293,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldEndAConnectionThatHoldsMoreThanItCanHave() throws Exception {
+    void shouldDisconnectOnClaimsBeyondTheLimit() throws Exception {
         resume();
         open(Protocol.MAX_IN_FLIGHT, 1);
         assertViolation();
@@ -302,9 +302,9 @@ class HeldWireTest {
         client.openSession(2, 5).read(SessionOpenedDecoder.TEMPLATE_ID);
     }
 
-    /** A list can say that it has one more entry than any answer may have. */
+    /** A list can declare one more entry than a response may contain. */
     @Test
-    void shouldEndAConnectionThatNamesMoreAtOnceThanCanBeAnswered() throws Exception {
+    void shouldDisconnectOnMoreClaimsThanFitInAResponse() throws Exception {
         int count = Protocol.MAX_GROUP_COUNT + 1;
         ByteBuffer frame = ByteBuffer.allocate(Protocol.HEADER_LENGTH
                         + HeldMoreEncoder.BLOCK_LENGTH
@@ -331,7 +331,7 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldIgnoreWhatIsHeldAtAConsumerThatIsNotThere() throws Exception {
+    void shouldIgnoreClaimsForAnUnknownConsumer() throws Exception {
         resume();
         client.heldMore(7, held(1));
         open(1, 1);
@@ -340,19 +340,19 @@ class HeldWireTest {
     }
 
     @Test
-    void shouldRefuseADeliveryThatIsYetToCome() throws Exception {
+    void shouldRejectAClaimToAFutureDelivery() throws Exception {
         resume();
         client.resumeQueueConsumer(1, 1, "orders", 2, held(1, 2), 0);
 
         assertViolation();
-        // It has lost nothing by that.
+        // The rejection has cost the client nothing.
         resume();
         open(0, 1, 2, 3, 4, 5, 6);
         assertEquals(List.of(), opened());
     }
 
     @Test
-    void shouldRefuseMoreDeliveriesThanThereCanHaveBeen() throws Exception {
+    void shouldRejectAnImpossibleDeliveryCount() throws Exception {
         resume();
         client.resumeQueueConsumer(1, 1, "orders", Long.MAX_VALUE, held(), 0);
 

@@ -19,17 +19,17 @@ final class LocalScript implements Script {
     private final Random random;
     private final boolean isTransacted;
 
-    /** The last that was sent and confirmed for itself, or committed. */
+    /** The sequence of the last individually confirmed send or commit. */
     private long lastSequence;
 
     private long lastAcknowledge;
     private final TreeMap<Long, Message> unconfirmed = new TreeMap<>();
     private final List<Message> transaction = new ArrayList<>();
     private boolean isCommitting;
-    /** Others may have what the transaction consumed, so that it must not take effect. */
+    /** A consumed message may have been reassigned, so the transaction must not commit. */
     private boolean isDoomed;
 
-    /** What it had asked for before it came back. */
+    /** The last sequence requested before the client resumed. */
     private long formerSequence;
 
     private long formerAcknowledge;
@@ -107,7 +107,7 @@ final class LocalScript implements Script {
         if (isDoomed) {
             drop();
             if (isCommitting) {
-                // In its place, so that the one before cannot take effect any more.
+                // An empty commit with the same sequence, so that the original can no longer take effect.
                 session.wire().commit(session.number(), lastSequence, 0);
             } else {
                 recover();
@@ -132,7 +132,7 @@ final class LocalScript implements Script {
         isDoomed |= isTransacted;
     }
 
-    /** Forgets the transaction and what it has not acknowledged. */
+    /** Discards the transaction and the unacknowledged messages. */
     private void drop() {
         transaction.forEach(each -> each.store(Outcome.NO));
         transaction.clear();

@@ -74,7 +74,7 @@ class LostProducerTest {
         DurabilityListener listener = new DurabilityListener() {
             @Override
             public void onDurable(long position) {
-                // The test looks.
+                // The test polls.
             }
 
             @Override
@@ -98,7 +98,7 @@ class LostProducerTest {
         scheduled.clear();
     }
 
-    /** The one client, which notes how much of its producer the broker knows. */
+    /** The only client. Records the last sequence that the broker knows of its producer. */
     private final class Client implements Peer {
         private final NioBuffer in = NioBuffer.growable(1024);
         private final NioBuffer out = NioBuffer.growable(1024);
@@ -145,7 +145,7 @@ class LostProducerTest {
             core.endCycle();
         }
 
-        /** Its socket is closed without a word, and the broker gives it up. */
+        /** Closes the socket abruptly and lets the broker expire the client. */
         void vanish() {
             handler.onClosed();
             List.copyOf(scheduled).forEach(Runnable::run);
@@ -179,7 +179,7 @@ class LostProducerTest {
 
         @Override
         public void admit() {
-            // Frames of any length come in.
+            // Frames of any length are accepted.
         }
 
         @Override
@@ -204,7 +204,7 @@ class LostProducerTest {
     }
 
     @Test
-    void shouldForgetALostProducerAfterATime() throws Exception {
+    void shouldExpireALostProducer() throws Exception {
         start(RETENTION_MS);
         Client first = new Client();
         first.send(1);
@@ -222,7 +222,7 @@ class LostProducerTest {
     }
 
     @Test
-    void shouldGiveClientsTimeToComeBackWhateverIsSet() throws Exception {
+    void shouldGiveClientsTimeToResumeWithAnySetting() throws Exception {
         start(1);
         Client first = new Client();
         first.send(1);
@@ -238,7 +238,7 @@ class LostProducerTest {
     }
 
     @Test
-    void shouldCountFromARestart() throws Exception {
+    void shouldStartTheExpiryAtARestart() throws Exception {
         start(RETENTION_MS);
         new Client().send(1);
         nowMs += 2 * RETENTION_MS;

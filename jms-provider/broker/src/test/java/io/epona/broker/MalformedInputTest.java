@@ -88,13 +88,13 @@ class MalformedInputTest {
     }
 
     @Test
-    void shouldRefuseAnotherProtocol() throws Exception {
+    void shouldRejectAnotherProtocol() throws Exception {
         byte[] http = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         assertRefused(ErrorCode.MALFORMED_FRAME, new WireClient(broker.port()).writeBytes(http));
     }
 
     @Test
-    void shouldEndAConnectionThatSaysNothingOrOnlyHalfOfSomething() throws Exception {
+    void shouldDisconnectOnSilenceOrAPartialFrame() throws Exception {
         WireClient silent = new WireClient(broker.port());
         WireClient halfway = new WireClient(broker.port()).writeBytes(new byte[] {40, 0});
         WireClient asleep = new WireClient(broker.port()).hello(3, false, "", 100);
@@ -105,20 +105,20 @@ class MalformedInputTest {
     }
 
     @Test
-    void shouldRefuseAWrongMagic() throws Exception {
+    void shouldRejectAWrongMagic() throws Exception {
         byte[] hello = frame(27, 1, MessageHeaderEncoder.SCHEMA_ID, 31);
         assertRefused(ErrorCode.NOT_EPONA, new WireClient(broker.port()).writeFrame(hello.length, hello));
     }
 
     @Test
-    void shouldRefuseAnotherSchemaAndAnEarlyRequest() throws Exception {
+    void shouldRejectAnotherSchemaAndAnEarlyRequest() throws Exception {
         byte[] alien = frame(0, 1, 1, 64);
         assertRefused(ErrorCode.NOT_EPONA, new WireClient(broker.port()).writeFrame(alien.length, alien));
         assertRefused(ErrorCode.PROTOCOL_VIOLATION, new WireClient(broker.port()).openSession(1, 7));
     }
 
     @Test
-    void shouldRefuseLengthsOutOfRange() throws Exception {
+    void shouldRejectLengthsOutOfRange() throws Exception {
         for (int length : new int[] {-1, 0, 7, Protocol.MAX_HANDSHAKE_FRAME_LENGTH + 1, Integer.MAX_VALUE}) {
             assertRefused(ErrorCode.MALFORMED_FRAME, new WireClient(broker.port()).writeFrame(length, new byte[64]));
         }
@@ -126,7 +126,7 @@ class MalformedInputTest {
     }
 
     @Test
-    void shouldRefuseAnUnknownTemplateAndABodyThatEndsEarly() throws Exception {
+    void shouldRejectAnUnknownTemplateAndATruncatedBody() throws Exception {
         byte[] unknown = frame(0, 999, MessageHeaderEncoder.SCHEMA_ID, 0);
         assertRefused(ErrorCode.MALFORMED_FRAME, introduced().writeFrame(unknown.length, unknown));
         for (int template : new int[] {10, 12, 13, 20, 22, 23, 25, 27, 28, 30, 35}) {
@@ -136,13 +136,13 @@ class MalformedInputTest {
     }
 
     @Test
-    void shouldRefuseASecondHelloAndAnUnknownSession() throws Exception {
+    void shouldRejectASecondHelloAndAnUnknownSession() throws Exception {
         assertRefused(ErrorCode.MALFORMED_FRAME, introduced().hello(3, false, ""));
         assertRefused(ErrorCode.PROTOCOL_VIOLATION, introduced().send(5, 1, false, "q", "body"));
     }
 
     @Test
-    void shouldRefuseAMessageWhosePartsDoNotFit() throws Exception {
+    void shouldRejectAMessageWithInconsistentLengths() throws Exception {
         byte[] message = WireClient.message("q", "body");
         for (int i = Protocol.HEADER_LENGTH; i < message.length; i++) {
             byte[] cut = Arrays.copyOf(message, i);
@@ -170,7 +170,7 @@ class MalformedInputTest {
     }
 
     @Test
-    void shouldServeOthersWhileThousandsConnectAndSayNothing() throws Exception {
+    void shouldServeOthersDuringThousandsOfIdleConnections() throws Exception {
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long free = system.getMaxFileDescriptorCount() - system.getOpenFileDescriptorCount();
         int count = (int) Math.min(10_000, free - 1500);
@@ -206,7 +206,7 @@ class MalformedInputTest {
             for (int i = 0; i < count; i++) {
                 reader.credit(1, 1);
             }
-            // What the kernel and the broker buffer for the one that stalls is a few megabytes, not all.
+            // The kernel and the broker buffer only a few megabytes for the stalled client.
             for (int i = 0; i < count / 2; i++) {
                 reader.read(DeliveryDecoder.TEMPLATE_ID);
             }

@@ -18,25 +18,20 @@ final class MessageLedger {
     private final Map<String, Message> messages = new LinkedHashMap<>();
     /** The queues, and the durable subscriptions that their clients know to exist. */
     private final Set<Source> sources = new LinkedHashSet<>();
-    /** What was sent to a destination in a group, in the order of its sending. */
+    /** The messages of each destination and group, in send order. */
     private final Map<String, List<Message>> groups = new HashMap<>();
-    /** Branches whose applications have ended before them. */
+    /** Branches left undecided by applications that have exited. */
     private final List<SimulatedBranch> undecided = new ArrayList<>();
 
-    /** What became of something that a client asked for. */
+    /** The outcome of a client's request. */
     enum Outcome {
         NO,
-        /** It was asked for and not answered. */
+        /** Requested, but no response received. */
         MAYBE,
         YES
     }
 
-    /**
-     * What messages are consumed from: a queue, or a durable subscription to a topic.
-     *
-     * @param clientId of the subscription, empty for one that is shared
-     * @param subscription its name, empty for a queue
-     */
+    /** A queue or a durable subscription from which messages are consumed. */
     record Source(String destination, String clientId, String subscription) {
         static Source queue(String name) {
             return new Source(name, "", "");
@@ -60,7 +55,7 @@ final class MessageLedger {
         private final String destination;
         private final long dueMs;
         private final String group;
-        /** Those that exist for sure when it is sent, so that they must get it. */
+        /** The sources certain to exist at send time, which must therefore get the message. */
         private final Set<Source> owedTo;
 
         private final Map<Source, Copy> copies = new HashMap<>();
@@ -96,7 +91,7 @@ final class MessageLedger {
             return text.substring(0, text.indexOf(' '));
         }
 
-        /** It may be seen from now on, or must not, or the broker has said that it keeps it. */
+        /** Records whether the message may be visible, must not be, or is confirmed as stored. */
         void store(Outcome outcome) {
             stored = outcome;
         }
@@ -113,9 +108,9 @@ final class MessageLedger {
         private final Source source;
         private Outcome consumed = Outcome.NO;
         private SimulatedSession holder;
-        /** Who got it last: what is on the way to that session was sent before it gave the message back. */
+        /** The last session to receive it. Deliveries in transit to that session predate its release of the message. */
         private SimulatedSession lastHolder;
-        /** Whether a branch has consumed it that is prepared and not decided. */
+        /** Whether a prepared, undecided branch has consumed it. */
         private boolean isLocked;
 
         private Copy(Message message, Source source) {
@@ -129,12 +124,14 @@ final class MessageLedger {
             }
         }
 
-        /** A client acknowledges it, or has the answer. */
+        /** Records an acknowledgement or its response. */
         void consume(Outcome outcome) {
             consumed = outcome;
         }
 
-        /** A client that has it asks again for what the broker has not answered; another may have had it in between. */
+        /**
+         * Records a repeated, still unanswered acknowledgement. Another client may have held the message in between.
+         */
         void consumeAgain(SimulatedSession session) {
             if (holder == session && consumed == Outcome.NO) {
                 consumed = Outcome.MAYBE;
@@ -145,14 +142,14 @@ final class MessageLedger {
             isLocked = locked;
         }
 
-        /** A client hears that it still has it. */
+        /** Records that the broker has confirmed the client's claim to the message. */
         void keep(SimulatedSession session) {
             check(holder == null || holder == session || !holder.isServed(), "another has it", session);
             holder = session;
             lastHolder = session;
         }
 
-        /** A client gets it. */
+        /** Records a delivery to a client. */
         void hold(SimulatedSession session, long sentMs) {
             check(holder != session, "it has it already", session);
             check(holder == null || !holder.isSureAt(sentMs), "two have it", session);
@@ -162,7 +159,10 @@ final class MessageLedger {
             lastHolder = session;
         }
 
-        /** Nobody else has something of its group, and what its sender has sent before it is not left behind. */
+        /**
+         * Checks that no other session holds a message of the group, and that no earlier message of the sender was
+         * skipped.
+         */
         private void checkGroup(SimulatedSession session, long sentMs) {
             for (Message other : groups.getOrDefault(message.destination + " " + message.group, List.of())) {
                 Copy copy = other.copies.get(source);
@@ -183,7 +183,7 @@ final class MessageLedger {
             }
         }
 
-        /** A client has not consumed it, and does not want it any more. */
+        /** Records that a client releases the message unconsumed. */
         void giveBack(SimulatedSession session) {
             if (holder == session) {
                 consumed = Outcome.NO;
@@ -191,7 +191,7 @@ final class MessageLedger {
             }
         }
 
-        /** A client has it no more. */
+        /** Records that a client no longer holds the message. */
         void leave(SimulatedSession session) {
             if (holder == session) {
                 holder = null;
@@ -205,7 +205,7 @@ final class MessageLedger {
         }
     }
 
-    /** A queue is there, or a client knows that its subscription is. */
+    /** Registers a queue, or a subscription that its client knows to exist. */
     void add(Source source) {
         sources.add(source);
     }
@@ -239,7 +239,7 @@ final class MessageLedger {
         return message;
     }
 
-    /** The broker hands out a message. */
+    /** Records a delivery by the broker. */
     Copy deliver(Source source, String text, Object receiver) {
         Message message = messages.get(text);
         if (message == null) {
@@ -253,7 +253,7 @@ final class MessageLedger {
         return copy;
     }
 
-    /** All that is left comes in order, once, and nothing that was stored is missing. */
+    /** Checks that the remaining messages arrive in order, once each, and that no stored message is missing. */
     void checkRest(Source source, List<String> rest) {
         Map<String, Long> last = new LinkedHashMap<>();
         for (String text : rest) {

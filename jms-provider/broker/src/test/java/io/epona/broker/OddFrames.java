@@ -34,7 +34,7 @@ import io.epona.protocol.wire.UnsubscribeEncoder;
 
 /** Encodes the frames of a client that has been welcomed: each well formed, in an order that makes little sense. */
 final class OddFrames {
-    /** Those that a client opens at once. */
+    /** Number of sessions that a client opens at the start. */
     private static final int SESSIONS = 2;
 
     private static final int CONSUMERS = 6;
@@ -48,7 +48,7 @@ final class OddFrames {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private long sequence;
     private int sendCount;
-    /** What came last. */
+    /** Id of the last delivery. */
     private long lastDelivery;
 
     private long lastMessage;

@@ -71,7 +71,7 @@ final class OddMessages {
         return bytes;
     }
 
-    /** Writes an odd length, or anything else, over some of the bytes. */
+    /** Overwrites some of the bytes with an unusual length or arbitrary data. */
     void spoil(byte[] bytes) {
         NioBuffer view = new NioBuffer();
         view.wrap(bytes);

@@ -34,12 +34,12 @@ final class OddValues {
         return random;
     }
 
-    /** True once in so many times. */
+    /** Returns true with a probability of one in {@code count}. */
     boolean oneIn(int count) {
         return random.nextInt(count) == 0;
     }
 
-    /** From 1 up to a limit, as the numbers of sessions and the like are. */
+    /** A number from 1 up to the limit, such as a session id. */
     long number(int limit) {
         return oneIn(ODD_ONE_IN) ? extreme() : 1 + random.nextInt(limit);
     }
@@ -56,7 +56,7 @@ final class OddValues {
         return EXTREMES[random.nextInt(EXTREMES.length)];
     }
 
-    /** A name out of a few. */
+    /** A name from a small set. */
     String name(String stem, int limit) {
         if (oneIn(3 * ODD_ONE_IN)) {
             return stem.repeat(random.nextInt(2_000));
@@ -66,14 +66,14 @@ final class OddValues {
                 + (oneIn(ODD_ONE_IN) ? SUFFIXES[random.nextInt(SUFFIXES.length)] : "");
     }
 
-    /** Bytes for where texts or values are expected; few of them are either. */
+    /** Bytes for text or value fields; most are invalid. */
     byte[] bytes(int limit) {
         byte[] bytes = new byte[random.nextInt(limit)];
         random.nextBytes(bytes);
         return bytes;
     }
 
-    /** A length such as bodies have: short mostly, sometimes longer than a short segment of the journal. */
+    /** A body length: mostly short, sometimes longer than a small journal segment. */
     int length() {
         int dice = random.nextInt(200);
         if (dice == 0) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OpenBrokerTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
-    void shouldWantAWordWhereOthersReachIt(String host) {
+    void shouldRequireOptInOnAReachableAddress(String host) {
         assertTrue(EponaBroker.isOpenUnsaid(EponaBroker.builder().host(host)));
         assertFalse(EponaBroker.isOpenUnsaid(EponaBroker.builder().host(host).anonymous(true)));
         assertFalse(EponaBroker.isOpenUnsaid(EponaBroker.builder().host(host).users(Path.of("users.txt"))));
@@ -20,7 +20,7 @@ class OpenBrokerTest {
     }
 
     @Test
-    void shouldWantNoneOnThisMachineAlone() {
+    void shouldRequireNoOptInOnLoopback() {
         assertFalse(EponaBroker.isOpenUnsaid(EponaBroker.builder()));
         assertFalse(EponaBroker.isOpenUnsaid(EponaBroker.builder().host("::1")));
     }

@@ -34,7 +34,7 @@ class RedeliveryWireTest {
                 .start();
     }
 
-    /** A former client with this id, if there is one, is given up at once. */
+    /** Any former client with this id expires at once. */
     private static WireClient connect(EponaBroker broker, long id) throws IOException {
         WireClient client = new WireClient(broker.port()).hello(id, false, "");
         client.openSession(1, id).read(SessionOpenedDecoder.TEMPLATE_ID);
@@ -68,7 +68,7 @@ class RedeliveryWireTest {
     }
 
     @Test
-    void shouldCountWhatALostClientHadAndKeepTheCounts() throws Exception {
+    void shouldCountAndPersistDeliveriesToALostClient() throws Exception {
         try (EponaBroker broker = start(0)) {
             send(broker, 3);
             try (WireClient first = consume(broker, "orders", 2)) {
@@ -92,7 +92,7 @@ class RedeliveryWireTest {
     }
 
     @Test
-    void shouldGiveUpOnlyTheFirstOfWhatALostClientHad() throws Exception {
+    void shouldDeadLetterOnlyTheFirstMessageOfALostClient() throws Exception {
         try (EponaBroker broker = start(2)) {
             send(broker, 3);
             try (WireClient first = consume(broker, "orders", 3)) {
@@ -112,7 +112,7 @@ class RedeliveryWireTest {
     }
 
     @Test
-    void shouldReturnWhatIsSaidToHaveExpiredAndNeverDoes() throws Exception {
+    void shouldRequeueANonExpiringMessageReportedAsExpired() throws Exception {
         try (EponaBroker broker = start(0)) {
             send(broker, 1);
             try (WireClient client = consume(broker, "orders", 2)) {

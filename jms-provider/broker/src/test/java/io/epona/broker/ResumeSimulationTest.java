@@ -23,11 +23,11 @@ class ResumeSimulationTest {
     private static final int STEPS = 3_000;
     private static final int CLIENTS = 4;
 
-    /** So long nothing comes when nothing is left. */
+    /** Rounds without traffic after which the simulation counts as drained. */
     private static final int QUIET_ROUNDS = 20;
 
     @Test
-    void shouldKeepItsWordThroughCrashesAndLostConnections() {
+    void shouldKeepItsGuaranteesAcrossCrashesAndConnectionLosses() {
         Long single = Long.getLong("epona.seed");
         long first = single != null ? single : System.nanoTime();
         long count = single != null ? 1 : SEED_COUNT;
@@ -117,17 +117,17 @@ class ResumeSimulationTest {
             broker.start();
         }
 
-        /** A transaction manager ends what an application has left behind. */
+        /** Completes an abandoned branch, as a transaction manager would. */
         private void decide(SimulatedBranch branch) throws IOException {
             switch (branch.phase()) {
                 case PREPARING -> branch.ask(Phase.ROLLING_BACK);
                 case PREPARED -> branch.ask(random.nextBoolean() ? Phase.COMMITTING : Phase.ROLLING_BACK);
                 case COMMITTING_AT_ONCE -> {
-                    // Whether it was committed, nobody can know any more.
+                    // It is no longer possible to know whether it was committed.
                     return;
                 }
                 default -> {
-                    // It is asked again for the same.
+                    // The same request is repeated.
                 }
             }
             for (WireClient.Frame frame : converse("", wire -> branch.writeComplete(wire, 1, 1))) {
@@ -154,12 +154,12 @@ class ResumeSimulationTest {
             return texts;
         }
 
-        /** Says something in a session of a new client. */
+        /** Writes frames in a session of a new client. */
         private interface Words {
             void say(WireClient wire) throws IOException;
         }
 
-        /** All that the broker answers before it falls silent. */
+        /** Returns all responses until the broker is idle. */
         private List<WireClient.Frame> converse(String clientId, Words words) throws IOException {
             SimulatedSocket socket = new SimulatedSocket(broker);
             socket.connect();

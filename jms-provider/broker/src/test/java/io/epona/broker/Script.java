@@ -5,13 +5,13 @@ import java.io.IOException;
 
 /** What a {@link SimulatedSession} does, step by step. */
 interface Script {
-    /** Does one thing that an application might do. */
+    /** Performs one application action. */
     void step() throws IOException;
 
-    /** The session is on a new socket: says again what it does not know to have arrived. */
+    /** Called after a reconnect: resends whatever is not known to have arrived. */
     void repeat() throws IOException;
 
-    /** A message that the session held has gone to others while its socket was lost. */
+    /** Called when a message that the session held was reassigned while it was disconnected. */
     void onLost(Copy message);
 
     /** All sends and commits up to this sequence are confirmed. */
@@ -20,9 +20,9 @@ interface Script {
     /** All acknowledgements up to this one are confirmed. */
     default void onAcknowledged(long sequence) {}
 
-    /** The broker says what became of a request about a branch. */
+    /** Called with the broker's response to a branch request. */
     default void onBranchAnswered(long request, int code) {}
 
-    /** The application ends without a word. */
+    /** The application exits abruptly. */
     void vanish();
 }

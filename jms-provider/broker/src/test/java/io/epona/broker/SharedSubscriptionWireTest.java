@@ -35,7 +35,7 @@ class SharedSubscriptionWireTest {
     }
 
     @Test
-    void shouldGiveWhatADeadClientHadToTheOthers() throws Exception {
+    void shouldRedeliverMessagesOfADeadClientToTheOthers() throws Exception {
         try (EponaBroker broker = EponaBroker.builder()
                         .inMemory()
                         .port(0)
@@ -60,7 +60,7 @@ class SharedSubscriptionWireTest {
     }
 
     @Test
-    void shouldEndWithTheGraceOfItsLastConsumer() throws Exception {
+    void shouldEndWithTheGracePeriodOfItsLastConsumer() throws Exception {
         try (EponaBroker broker = EponaBroker.builder()
                         .inMemory()
                         .port(0)

@@ -21,7 +21,7 @@ import javax.transaction.xa.XAResource;
 
 /** A branch of a distributed transaction with one part, as its transaction manager knows it. */
 final class SimulatedBranch {
-    /** What was asked for last, or has been answered. */
+    /** The last request or response. */
     enum Phase {
         WORKING(null),
         PREPARING(BranchVerb.PREPARE),
@@ -38,7 +38,7 @@ final class SimulatedBranch {
             this.verb = verb;
         }
 
-        /** Whether the broker owes an answer. */
+        /** Whether a response is outstanding. */
         boolean isAsking() {
             return verb != null;
         }
@@ -50,7 +50,7 @@ final class SimulatedBranch {
     private List<Copy> consumed = List.of();
     private Phase phase = Phase.WORKING;
 
-    /** @param part number of it among those of the session */
+    /** @param part index among the session's branches */
     SimulatedBranch(long producerId, int part) {
         this.part = part;
         this.globalId = new byte[Long.BYTES + Integer.BYTES];
@@ -64,12 +64,12 @@ final class SimulatedBranch {
         return phase;
     }
 
-    /** Messages that nobody may see before it is committed. */
+    /** Messages that must stay invisible until the branch commits. */
     List<Message> sent() {
         return sent;
     }
 
-    /** What it has consumed; others get none of it unless it is rolled back. */
+    /** Messages consumed in the branch. Others get them only after a rollback. */
     List<Copy> consumed() {
         return consumed;
     }
@@ -78,7 +78,7 @@ final class SimulatedBranch {
         consumed = messages;
     }
 
-    /** Asks for something; from then on that may be true. */
+    /** Records a request, which may take effect from now on. */
     void ask(Phase next) {
         phase = next;
         if (next == Phase.COMMITTING || next == Phase.COMMITTING_AT_ONCE) {
@@ -93,7 +93,7 @@ final class SimulatedBranch {
         consumed.forEach(each -> each.consume(outcome));
     }
 
-    /** The broker has answered, with a code of XA. */
+    /** Handles the broker's response, an XA code. */
     void onAnswered(int code) {
         Phase next = next(code);
         if (next == null) {
@@ -108,7 +108,7 @@ final class SimulatedBranch {
         }
     }
 
-    /** What an answer makes of it, null if that cannot be the answer. */
+    /** The phase after this response, or null if the response is invalid. */
     private Phase next(int code) {
         boolean isUndone = code >= XAException.XA_RBBASE && code <= XAException.XA_RBEND;
         boolean isEmpty = sent.isEmpty() && consumed.isEmpty();
@@ -124,7 +124,7 @@ final class SimulatedBranch {
         };
     }
 
-    /** @param kind how the session begins to work on it */
+    /** @param kind how the session associates with the branch */
     void writeStart(WireClient wire, int session, BranchStart kind) throws IOException {
         NioBuffer buffer = NioBuffer.growable(256);
         StartBranchEncoder start = new StartBranchEncoder();
@@ -140,7 +140,7 @@ final class SimulatedBranch {
         write(wire, buffer, start.encodedLength());
     }
 
-    /** @param deliveries that it has consumed */
+    /** @param deliveries those consumed in the branch */
     void writeEnd(WireClient wire, int session, boolean isDoomed, List<Long> deliveries) throws IOException {
         NioBuffer buffer = NioBuffer.growable(256);
         EndBranchEncoder end = new EndBranchEncoder();
@@ -158,7 +158,7 @@ final class SimulatedBranch {
         write(wire, buffer, end.encodedLength());
     }
 
-    /** Says again, or for the first time, what it asks for. */
+    /** Sends or resends the pending completion request. */
     void writeComplete(WireClient wire, int session, int request) throws IOException {
         NioBuffer buffer = NioBuffer.growable(256);
         CompleteBranchEncoder complete = new CompleteBranchEncoder();

@@ -23,7 +23,7 @@ final class SimulatedBroker implements BrokerLoop {
     /** So little memory that messages spill and transactions become large. */
     private static final Limits LIMITS = new Limits(20_000, 2_000, 1_000, 1_000);
 
-    /** However often a message comes back, it is delivered again. */
+    /** Redelivers without limit. */
     private static final DeliveryPolicy PATIENT = new DeliveryPolicy(0, 0, 1, 0, 0, "", "");
 
     private static final long RETENTION_MS = TimeUnit.HOURS.toMillis(1);
@@ -58,13 +58,13 @@ final class SimulatedBroker implements BrokerLoop {
         core.start();
     }
 
-    /** The process ends, or the machine: what was not synced may be lost. */
+    /** Simulates a process or machine crash: unsynced data may be lost. */
     void crash() {
         tasks.clear();
         journal = journal.afterCrash();
     }
 
-    /** Ends in good order. */
+    /** Shuts down gracefully. */
     void stop() {
         core.stop(ErrorCode.BROKER_CLOSING, "");
         journal.close();
@@ -79,7 +79,7 @@ final class SimulatedBroker implements BrokerLoop {
         return nowMs;
     }
 
-    /** Runs what is due, and ends the duty cycle. */
+    /** Runs due tasks and ends the duty cycle. */
     void cycle() {
         int left = MAX_CYCLES;
         do {
@@ -101,14 +101,14 @@ final class SimulatedBroker implements BrokerLoop {
         }
     }
 
-    /** Each look takes some time, so that whoever waits for a moment to pass is not let down. */
+    /** Each reading advances the clock, so that busy waits terminate. */
     @Override
     public long nanoTime() {
         lookCount++;
         return TimeUnit.MILLISECONDS.toNanos(nowMs) + lookCount * LOOK_NS;
     }
 
-    /** Time goes by; whatever is due meanwhile happens in time. */
+    /** Advances the clock and runs each task when it is due. */
     void pass(long ms) {
         long end = nowMs + ms;
         while (!tasks.isEmpty() && tasks.element().dueMs() <= end) {

@@ -21,7 +21,7 @@ final class SimulatedClient {
     static final List<String> QUEUES = List.of("first", "second");
     private static final String TOPIC = "news";
 
-    /** Nothing is sent for as long as the broker allows. */
+    /** The longest heartbeat interval that the broker allows. */
     private static final int HEARTBEAT_MS = 600_000;
 
     private final SimulatedBroker broker;
@@ -87,7 +87,7 @@ final class SimulatedClient {
         return ++requestCount;
     }
 
-    /** Whether the broker must keep for it at this time what it has. */
+    /** Whether the broker must still reserve the client's messages at this time. */
     boolean isSureAt(long ms) {
         return ms < keptUntilMs;
     }
@@ -96,7 +96,7 @@ final class SimulatedClient {
         return broker.nowMs();
     }
 
-    /** Whether it has heard what it still has. */
+    /** Whether the client has learned which messages it still holds. */
     boolean isOpen() {
         return isOpen;
     }
@@ -115,7 +115,7 @@ final class SimulatedClient {
         }
     }
 
-    /** The broker had given up what the client held when it came back. */
+    /** Called when the client resumed after its reservation had expired. */
     void onLate() {
         isLate = true;
     }
@@ -124,12 +124,12 @@ final class SimulatedClient {
         return isLate;
     }
 
-    /** Something is durable that the client has asked for since it is back, so that it is back is so, too. */
+    /** Called when a request made after the resume is durable, which implies that the resume is too. */
     void onRemembered() {
         isLate = false;
     }
 
-    /** The broker crashes. That a client which was late is there again may not be durable. */
+    /** Called when the broker crashes. The resume of a late client may not be durable. */
     void loseBroker() {
         lose();
         if (isLate) {
@@ -137,7 +137,7 @@ final class SimulatedClient {
         }
     }
 
-    /** The connection breaks, by itself or since the broker is gone. */
+    /** Breaks the connection, as a network fault or a broker crash would. */
     void lose() {
         if (socket != null) {
             socket.breakOff();
@@ -150,10 +150,10 @@ final class SimulatedClient {
         }
     }
 
-    /** The broker gets some of what the client has said. */
+    /** Passes some of the client's frames to the broker. */
     void carry() {
         for (int i = random.nextInt(10); i > 0 && socket.carry(); i--) {
-            // It goes on with the next.
+            // Continue with the next frame.
         }
     }
 
@@ -163,13 +163,13 @@ final class SimulatedClient {
         }
     }
 
-    /** The application ends without a word. */
+    /** The application exits abruptly. */
     void vanish() {
         lose();
         sessions.forEach(SimulatedSession::vanish);
     }
 
-    /** Reads what has come, or some of it. */
+    /** Reads some or all received frames. */
     void read() throws IOException {
         for (int i = random.nextInt(10); i > 0 && socket.nextSentMs() >= 0; i--) {
             long sentMs = socket.nextSentMs();

@@ -72,17 +72,17 @@ final class SimulatedSession {
         return wire;
     }
 
-    /** Whether the broker must still keep for it what it has. */
+    /** Whether the broker must still reserve the session's messages. */
     boolean isSureAt(long ms) {
         return client.isSureAt(ms);
     }
 
-    /** Whether it has heard what it still has. */
+    /** Whether the session has learned which messages it still holds. */
     boolean isServed() {
         return client.isOpen();
     }
 
-    /** Says on a new socket what it is and what it has. */
+    /** Opens the session on a new socket and claims its unacknowledged deliveries. */
     void open(WireClient newWire, boolean isResumed) throws IOException {
         wire = newWire;
         recoverRequest = 0;
@@ -125,7 +125,7 @@ final class SimulatedSession {
         answersAwaited--;
     }
 
-    /** Lets the broker send it a few messages more. */
+    /** Grants credit for a few more messages. */
     void grantCredit() throws IOException {
         int more = random.nextInt(MAX_CREDIT + 1 - credit);
         if (more > 0) {
@@ -158,7 +158,7 @@ final class SimulatedSession {
         sendCredit += bytes;
     }
 
-    /** A message to any destination, most of a group, some for later. */
+    /** A message for a random destination. Most belong to a group, and some are delayed. */
     Message newMessage(Outcome stored) {
         long dueMs = random.nextInt(8) == 0 ? client.nowMs() + 1 + random.nextInt(MAX_DELAY_MS) : 0;
         String text = "p" + producerId + " " + ++sentCount;
@@ -177,7 +177,7 @@ final class SimulatedSession {
         wire.send(number, sequence, isTransacted, encoded);
     }
 
-    /** Settles messages that are not settled yet, this many at most, and returns them. */
+    /** Settles and returns up to {@code limit} unsettled messages. */
     List<Copy> settle(long by, int limit) {
         List<Copy> settled = new ArrayList<>();
         for (var each : held.entrySet()) {
@@ -202,14 +202,14 @@ final class SimulatedSession {
         return settled;
     }
 
-    /** Asks again for all that it has settled. */
+    /** Repeats all pending settlements. */
     void settleAgain() {
         held.values().stream()
                 .filter(each -> each.settledBy() != 0)
                 .forEach(each -> each.message().consumeAgain(this));
     }
 
-    /** All that was settled up to this is consumed. */
+    /** Marks everything settled up to this sequence as consumed. */
     void consume(long settledBy) {
         for (Iterator<Held> each = held.values().iterator(); each.hasNext(); ) {
             Held delivery = each.next();
@@ -236,7 +236,7 @@ final class SimulatedSession {
         }
     }
 
-    /** Has nothing to do any more with what was settled by this; some of it may have come again meanwhile. */
+    /** Forgets the deliveries settled by this sequence. Some may have been redelivered meanwhile. */
     void release(long settledBy) {
         List<Copy> released = new ArrayList<>();
         held.values().removeIf(each -> each.settledBy() == settledBy && released.add(each.message()));
@@ -244,13 +244,13 @@ final class SimulatedSession {
         released.forEach(each -> each.leave(this));
     }
 
-    /** Has the broker take back what the session has not acknowledged, and drop its transaction. */
+    /** Asks the broker to requeue the session's unacknowledged messages and discard its transaction. */
     void recover() throws IOException {
         recoverRequest = client.nextRequest();
         wire.recover(recoverRequest, number, number, lastDelivery);
     }
 
-    /** Nothing that comes before the answer is the client's any more. */
+    /** Deliveries that arrive before the response no longer belong to the client. */
     boolean isRecovering() {
         return recoverRequest != 0;
     }
@@ -262,7 +262,7 @@ final class SimulatedSession {
         }
     }
 
-    /** The application ends without a word. */
+    /** The application exits abruptly. */
     void vanish() {
         script.vanish();
         held.values().forEach(each -> each.message().leave(this));

@@ -14,7 +14,7 @@ import org.agrona.MutableDirectBuffer;
 
 /** A socket between a scripted client and the core. Frames arrive when the simulation says so, or never. */
 final class SimulatedSocket implements Peer {
-    /** A client that has so much to read is sent nothing more. */
+    /** Number of unread frames at which the broker stops sending to the client. */
     private static final int MAX_UNREAD = 20;
 
     private final SimulatedBroker broker;
@@ -47,7 +47,7 @@ final class SimulatedSocket implements Peer {
         return new WireClient(this::breakOff, out, new Unread());
     }
 
-    /** The first of what the client has to read, byte by byte. */
+    /** Reads the client's first unread frame, byte by byte. */
     private final class Unread extends InputStream {
         private int offset;
 
@@ -63,12 +63,12 @@ final class SimulatedSocket implements Peer {
         }
     }
 
-    /** Begins to serve the client. */
+    /** Connects the client to the broker. */
     void connect() {
         handler = broker.core().accept(this);
     }
 
-    /** The broker gets the next frame of the client, if there is one. */
+    /** Passes the client's next frame, if any, to the broker. */
     boolean carry() {
         byte[] frame = toBroker.poll();
         if (frame == null || isClosed) {
@@ -81,7 +81,7 @@ final class SimulatedSocket implements Peer {
         return true;
     }
 
-    /** When the broker sent what the client reads next; -1 if there is nothing. */
+    /** Send time of the client's next unread frame, or -1 if there is none. */
     long nextSentMs() {
         return toClient.isEmpty() ? -1 : toClient.element().sentMs();
     }
@@ -93,7 +93,7 @@ final class SimulatedSocket implements Peer {
         }
     }
 
-    /** It breaks: the broker notices, and what is under way is lost. */
+    /** Breaks the connection: the broker notices, and frames in transit are lost. */
     void breakOff() {
         if (!isClosed) {
             isClosed = true;
@@ -103,7 +103,7 @@ final class SimulatedSocket implements Peer {
         toClient.clear();
     }
 
-    /** The broker ends it; the client can still read what was sent before. */
+    /** Closed by the broker. The client can still read what was sent before. */
     @Override
     public void close() {
         isClosed = true;
@@ -136,7 +136,7 @@ final class SimulatedSocket implements Peer {
 
     @Override
     public void admit() {
-        // Frames of any length come in.
+        // Frames of any length are accepted.
     }
 
     @Override

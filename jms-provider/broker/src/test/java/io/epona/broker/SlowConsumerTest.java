@@ -20,7 +20,7 @@ class SlowConsumerTest {
     private Path directory;
 
     @Test
-    void shouldTellTheFlightRecorderWhoIsSlow() throws Exception {
+    void shouldReportSlowConsumersToTheFlightRecorder() throws Exception {
         SimulatedBroker broker = new SimulatedBroker(new Random(1));
         broker.start();
         SimulatedSocket socket = new SimulatedSocket(broker);

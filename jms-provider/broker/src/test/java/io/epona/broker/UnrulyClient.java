@@ -29,7 +29,7 @@ final class UnrulyClient implements AutoCloseable {
         messages = new OddMessages(values);
     }
 
-    /** Says something, after connecting if need be. */
+    /** Sends something, connecting first if necessary. */
     void step() throws IOException {
         if (socket == null) {
             connect();
@@ -38,7 +38,7 @@ final class UnrulyClient implements AutoCloseable {
             say();
             listen();
         } catch (IOException e) {
-            // The broker has had enough of it.
+            // The broker has closed the connection.
             close();
         }
     }
@@ -65,7 +65,7 @@ final class UnrulyClient implements AutoCloseable {
         }
     }
 
-    /** Before it is introduced it says what it should not, or as a user that it cannot be. */
+    /** Sends invalid frames or false credentials before the handshake completes. */
     private void sayWhoItIsNot() throws IOException {
         switch (values.random().nextInt(3)) {
             case 0 -> write(frames.next());
@@ -88,7 +88,7 @@ final class UnrulyClient implements AutoCloseable {
             messages.spoil(frame);
         }
         if (values.oneIn(200)) {
-            // It ends without a goodbye, sometimes within a frame.
+            // Closes abruptly, sometimes in the middle of a frame.
             socket.writeFrame(frame.length + values.random().nextInt(2), frame);
             close();
         } else {
@@ -96,7 +96,7 @@ final class UnrulyClient implements AutoCloseable {
         }
     }
 
-    /** What follows is another connection's on the same socket, which begins or ends or was never there. */
+    /** Sends a multiplexing mark for another connection on this socket, which may be new, closing or unknown. */
     private void mark() throws IOException {
         int number = values.oneIn(4) ? (int) values.extreme() : values.random().nextInt(3);
         socket.writeFrame(
@@ -108,7 +108,7 @@ final class UnrulyClient implements AutoCloseable {
     }
 
     private void write(byte[] frame) throws IOException {
-        // The version is the last thing that a header says.
+        // The version is the last field of the header.
         frame[Protocol.HEADER_LENGTH - Short.BYTES] = (byte) version;
         socket.writeFrame(frame.length, frame);
     }

@@ -31,7 +31,7 @@ class UnrulyClientsTest {
     Path directory;
 
     @Test
-    void shouldServeTheOneThatKeepsToTheRules() {
+    void shouldKeepServingAWellBehavedClient() {
         Long single = Long.getLong("epona.seed");
         long first = single != null ? single : System.nanoTime();
         long count = single != null ? 1 : SEED_COUNT;
@@ -79,7 +79,7 @@ class UnrulyClientsTest {
         assertEquals(Optional.empty(), broker.failure());
     }
 
-    /** Segments, memory and times are short, so that all that is long is met as well. */
+    /** Small segments, memory and timeouts, so that the limits are reached too. */
     private static EponaBroker start(Path data) throws BrokerStartException {
         return EponaBroker.builder()
                 .dataDirectory(data)

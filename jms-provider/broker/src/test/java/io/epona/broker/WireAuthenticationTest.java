@@ -57,7 +57,7 @@ class WireAuthenticationTest {
         return new WireClient(broker.port());
     }
 
-    /** Goes as far as the broker's proof, or null if it disconnects. */
+    /** Runs the exchange and returns the broker's proof, or null if the broker disconnects. */
     private static String authenticate(WireClient client, String user, String password) throws Exception {
         ScramClient scram = new ScramClient(user);
         WireClient.Frame challenge =
@@ -92,7 +92,7 @@ class WireAuthenticationTest {
     }
 
     @Test
-    void shouldWelcomeAfterTheProofAndNotBefore() throws Exception {
+    void shouldWelcomeOnlyAfterAuthentication() throws Exception {
         try (WireClient client = connect()) {
             assertNotNull(authenticate(client, "alice", "secret"));
             client.hello(CONNECTION, false, "").read(WelcomeDecoder.TEMPLATE_ID);
@@ -107,7 +107,7 @@ class WireAuthenticationTest {
     }
 
     @Test
-    void shouldAnswerNothingElseBeforeTheProof() throws Exception {
+    void shouldAnswerNoRequestBeforeAuthentication() throws Exception {
         try (WireClient client = connect()) {
             assertEnded(ErrorCode.PROTOCOL_VIOLATION, client.openSession(1, 1));
         }
@@ -125,7 +125,7 @@ class WireAuthenticationTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNotScram() throws Exception {
+    void shouldRejectMechanismsOtherThanScram() throws Exception {
         for (String first : new String[] {"", "y,,n=a,r=b", "n,,n=a", "n,,n=a=b,r=c", "p=tls-unique,,n=a,r=b"}) {
             try (WireClient client = connect()) {
                 assertEnded(ErrorCode.MALFORMED_FRAME, client.authenticate(Protocol.VERSION, first));
@@ -157,7 +157,7 @@ class WireAuthenticationTest {
     }
 
     @Test
-    void shouldSlowDownWhoGuesses() throws Exception {
+    void shouldThrottlePasswordGuessing() throws Exception {
         long[] waitedMs = new long[4];
         for (int i = 0; i < waitedMs.length; i++) {
             long startNs = System.nanoTime();

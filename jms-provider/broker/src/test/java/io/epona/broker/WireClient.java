@@ -63,7 +63,7 @@ final class WireClient implements AutoCloseable {
         this.in = new DataInputStream(in);
     }
 
-    /** A frame that came in. */
+    /** A received frame. */
     record Frame(int template, int blockLength, int version, NioBuffer buffer) {
         int body() {
             return Protocol.HEADER_LENGTH;
@@ -137,17 +137,17 @@ final class WireClient implements AutoCloseable {
         return resumeQueueConsumer(session, consumer, queue, nextDeliveryId, held, 0);
     }
 
-    /** @param heldMore how many deliveries it says that it names in further frames */
+    /** @param heldMore number of deliveries announced for further frames */
     WireClient resumeQueueConsumer(
             int session, int consumer, String queue, long nextDeliveryId, long[][] held, long heldMore)
             throws IOException {
         return openConsumer(session, consumer, Place.queue(queue), nextDeliveryId, held, heldMore);
     }
 
-    /** What kind of subscription. */
+    /** The kind of subscription. */
     record Terms(boolean isDurable, boolean isShared, boolean isNoLocal) {}
 
-    /** What a consumer takes from. */
+    /** The queue or subscription that a consumer reads. */
     record Place(DestinationKind kind, String destination, String subscription, String selector, Terms terms) {
         static Place queue(String name) {
             return new Place(DestinationKind.QUEUE, name, "", "", new Terms(false, false, false));
@@ -215,7 +215,7 @@ final class WireClient implements AutoCloseable {
         return openConsumer(session, consumer, place, 1, new long[0][], 0);
     }
 
-    /** Asks for the first messages of a queue, or for more of a snapshot. */
+    /** Requests the first messages of a queue, or the next page of a snapshot. */
     WireClient browse(int session, int messages, long lastMessage, long afterMessage, String queue) throws IOException {
         BrowseEncoder frame = new BrowseEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header)
@@ -275,7 +275,7 @@ final class WireClient implements AutoCloseable {
         return message(DestinationKind.QUEUE, queue, body, 0);
     }
 
-    /** @param dueMs before which it is not to be delivered, 0 for no delay */
+    /** @param dueMs earliest delivery time, 0 for no delay */
     static byte[] message(DestinationKind kind, String destination, String body, long dueMs) {
         return message(kind, destination, body, dueMs, "");
     }
@@ -325,7 +325,7 @@ final class WireClient implements AutoCloseable {
         return write(frame.encodedLength());
     }
 
-    /** Returns all that the session has in flight, and drops its transaction. */
+    /** Requeues the session's in-flight messages and discards its transaction. */
     WireClient recover(int request, int session, int consumer, long deliveredTo) throws IOException {
         RecoverEncoder frame = new RecoverEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header).request(request).session(session);
@@ -333,7 +333,7 @@ final class WireClient implements AutoCloseable {
         return write(frame.encodedLength());
     }
 
-    /** Asks for the confirmation of all acknowledgements up to this one. */
+    /** Requests confirmation of all acknowledgements up to this one. */
     WireClient askConfirmed(int session, long sequence) throws IOException {
         AcknowledgeEncoder frame = new AcknowledgeEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header)
@@ -381,7 +381,7 @@ final class WireClient implements AutoCloseable {
         return this;
     }
 
-    /** Whether something has come that was not read. */
+    /** Whether unread input is available. */
     boolean hasInput() throws IOException {
         return in.available() > 0;
     }
@@ -398,7 +398,7 @@ final class WireClient implements AutoCloseable {
         NioBuffer frame = new NioBuffer();
         frame.wrap(bytes);
         if (length == Integer.BYTES) {
-            // A mark, which says whose the next frames are.
+            // A multiplexing mark, which names the connection of the following frames.
             return new Frame(0, 0, 0, frame);
         }
         MessageHeaderDecoder decoder = new MessageHeaderDecoder().wrap(frame, 0);

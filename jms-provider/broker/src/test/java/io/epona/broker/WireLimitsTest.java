@@ -235,7 +235,8 @@ class WireLimitsTest {
             int session = 2 + i % 9_000;
             client = session == 2 ? broker.connect("") : client;
             client.client().openSession(session, 1_000L + i);
-            // With the session that began them, the first branch gets one too many and the second the maximum.
+            // Counting the session that started them, the first branch gets one session too many and the second the
+            // maximum.
             for (int formatId = 1; formatId <= (i == 0 ? 1 : 2); formatId++) {
                 start(client, session, BranchStart.JOIN, formatId);
                 end(client, session, formatId);

@@ -57,7 +57,7 @@ class WireTest {
     }
 
     @Test
-    void shouldKeepWhatItConfirmedOverARestart() throws Exception {
+    void shouldKeepConfirmedMessagesAcrossARestart() throws Exception {
         try (EponaBroker broker = start();
                 WireClient client = connect(broker, false)) {
             openSession(client);
@@ -76,7 +76,7 @@ class WireTest {
     }
 
     @Test
-    void shouldSayThatASessionIsOpenBeforeItSaysSoOfItsConsumer() throws Exception {
+    void shouldConfirmASessionBeforeItsConsumer() throws Exception {
         try (EponaBroker broker = start();
                 WireClient client = connect(broker, false)) {
             client.openSession(1, PRODUCER).openQueueConsumer(1, 1, "empty").openQueueConsumer(1, 2, "empty");
@@ -87,7 +87,7 @@ class WireTest {
     }
 
     @Test
-    void shouldNotStoreARepetition() throws Exception {
+    void shouldNotStoreADuplicate() throws Exception {
         try (EponaBroker broker = start();
                 WireClient client = connect(broker, false)) {
             openSession(client);
@@ -134,7 +134,7 @@ class WireTest {
     }
 
     @Test
-    void shouldKeepForAClientWhatItHoldsOverARestart() throws Exception {
+    void shouldReserveUnacknowledgedMessagesAcrossARestart() throws Exception {
         long secondNumber;
         try (EponaBroker broker = start();
                 WireClient client = connect(broker, false)) {
@@ -164,7 +164,7 @@ class WireTest {
     }
 
     @Test
-    void shouldSpeakTheVersionThatBothKnow() throws Exception {
+    void shouldNegotiateTheCommonVersion() throws Exception {
         try (EponaBroker broker = start()) {
             for (int version : new int[] {Protocol.MIN_VERSION, Protocol.VERSION, Protocol.VERSION + 1}) {
                 try (WireClient client = new WireClient(broker.port()).hello(version, version, false, "", 10_000)) {
@@ -182,7 +182,7 @@ class WireTest {
     }
 
     @Test
-    void shouldShowASnapshotInPartsAndKeepNothing() throws Exception {
+    void shouldBrowseASnapshotInPagesWithoutKeepingState() throws Exception {
         try (EponaBroker broker = start();
                 WireClient client = connect(broker, false)) {
             openSession(client);
@@ -206,8 +206,8 @@ class WireTest {
     }
 
     /**
-     * The numbers of the messages that come, and the answer behind them, counted from a number. Those of a transaction follow
-     * one another; what is sent later may have any greater number, and shows as 6.
+     * The numbers of the browsed messages and the closing response, relative to a base. A transaction's numbers are
+     * consecutive; a later send may have any greater number, and shows as 6.
      */
     private static String browsed(WireClient client, long before) throws IOException {
         StringBuilder text = new StringBuilder();

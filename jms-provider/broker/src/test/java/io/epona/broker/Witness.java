@@ -55,7 +55,7 @@ final class Witness implements AutoCloseable {
             }
             receiver.acknowledge(1, id, 1, id, id);
         }
-        // Else they would come again after a restart.
+        // Otherwise they would be redelivered after a restart.
         receiver.askConfirmed(1, receivedCount + 1).read(AcknowledgeConfirmedDecoder.TEMPLATE_ID);
     }
 

@@ -40,7 +40,7 @@ public final class SimulatedJournal implements Journal {
     private long flushedPosition = appendPosition;
     private long durablePosition = appendPosition;
 
-    /** What is before it may be deleted once the log is durable up to {@link #dropAfter}. */
+    /** Records before this position may be deleted once the log is durable up to {@link #dropAfter}. */
     private long dropPosition;
 
     private long dropAfter;
@@ -84,10 +84,10 @@ public final class SimulatedJournal implements Journal {
         return next;
     }
 
-    /** Hands over what there is, as a journal that is opened. */
+    /** Replays the stored records, as opening a journal does. */
     public Journal recover(RecoveryHandler handler) {
         long start = 0;
-        // One that is damaged is passed over.
+        // A corrupt checkpoint is skipped.
         if (checkpoint != null && random.nextInt(5) > 0 && handler.onCheckpoint(checkpoint.reader())) {
             start = checkpoint.position;
         }
@@ -99,7 +99,7 @@ public final class SimulatedJournal implements Journal {
         return this;
     }
 
-    /** The disk has synced what it was given. */
+    /** Completes the pending sync. */
     public boolean sync() {
         boolean isFurther = durablePosition < flushedPosition;
         durablePosition = flushedPosition;
@@ -299,7 +299,7 @@ public final class SimulatedJournal implements Journal {
         return length <= SEGMENT_LENGTH || !isNearlyFull;
     }
 
-    /** From now on the disk has room for another segment, and not for much more; or it has. */
+    /** Sets whether the disk has room for only about one more segment. */
     public void setNearlyFull(boolean isNowNearlyFull) {
         isNearlyFull = isNowNearlyFull;
     }

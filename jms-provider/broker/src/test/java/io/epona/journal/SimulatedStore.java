@@ -19,19 +19,19 @@ public final class SimulatedStore {
         this.beforeChange = beforeChange;
     }
 
-    /** Recovers what is on the disk. A journal that was open is abandoned as it is, as by {@code kill -9}. */
+    /** Recovers from the disk. A previously open journal is abandoned, as by {@code kill -9}. */
     public SegmentJournal open(RecoveryHandler handler, DurabilityListener listener) throws JournalOpenException {
         disk.beforeEachChange(count -> beforeChange.run());
         journal = SegmentJournal.open(config, disk, () -> {}, handler, listener, scheduling);
         return journal;
     }
 
-    /** Writes the next batch; whether there was one. */
+    /** Writes the next batch; returns whether there was one. */
     public boolean pollWriter() {
         return journal.writer().poll();
     }
 
-    /** Does one step of preparing and dropping segments and writing checkpoints; whether another is due. */
+    /** Runs one step of preparing segments, dropping them or writing checkpoints; returns whether more is due. */
     public boolean pollPipeline() {
         return journal.pipeline().poll();
     }
@@ -44,12 +44,12 @@ public final class SimulatedStore {
         }
     }
 
-    /** Loses any of what was not synced. */
+    /** Loses a random part of the unsynced data. */
     public void losePower(Random random) {
         disk = disk.afterCrash(SimulatedDisk.Crash.any(random));
     }
 
-    /** While it is full, no file can grow, whatever is deleted. */
+    /** While the disk is full no file can grow, even after deletions. */
     public void setFull(boolean isFull) {
         disk.limitTo(isFull ? 0 : Long.MAX_VALUE);
     }

@@ -49,7 +49,7 @@ public final class FakeBroker implements AutoCloseable {
     /** The broker's state for a session that is being opened. */
     record SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {}
 
-    /** A page of browsed messages, by message number. @@ */
+    /** A page of browsed messages, by message number. {@code isWhole}: whether the closing frame is sent too. */
     record BrowseAnswer(boolean isWhole, boolean isComplete, long... messageNumbers) {}
 
     /** A delivery to send to the client. */

@@ -11,13 +11,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ConfirmationsTest {
-    /** More than there is room for at first. */
+    /** Exceeds the initial capacity. */
     private static final int COUNT = 1_025;
 
     private final StageTimes stages = new StageTimes(new VolatileJournal(new DurabilityListener() {
         @Override
         public void onDurable(long position) {
-            // The test says what is.
+            // The test sets the durable position.
         }
 
         @Override
@@ -27,7 +27,7 @@ class ConfirmationsTest {
     }));
     private final Confirmations confirmations = new Confirmations(stages);
 
-    /** A session that notes what it hears. */
+    /** A session that records its callbacks. */
     private static final class Session implements Confirmations.Listener {
         private final List<Long> confirmed = new ArrayList<>();
 
@@ -53,12 +53,12 @@ class ConfirmationsTest {
 
         @Override
         public void tell() {
-            // The test looks.
+            // The test polls.
         }
     }
 
     @Test
-    void shouldConfirmAndTimeHoweverManyWaitTogether() {
+    void shouldConfirmAndTimeAnyNumberOfPendingRequests() {
         Session session = new Session();
         for (int i = 1; i <= COUNT; i++) {
             confirmations.addSend(i, session, i, 0, i);

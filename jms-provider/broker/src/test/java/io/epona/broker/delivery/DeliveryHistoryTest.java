@@ -56,7 +56,7 @@ class DeliveryHistoryTest implements DurabilityListener {
     }
 
     @Test
-    void shouldForgetTheOldest() {
+    void shouldEvictTheOldest() {
         DeliveryHistory history = history(Trace.ON);
         history.begin(orders, 1);
         for (int number = 1; number <= MANY; number++) {
@@ -69,7 +69,7 @@ class DeliveryHistoryTest implements DurabilityListener {
     }
 
     @Test
-    void shouldRememberManyThatCameAndWentTogether() {
+    void shouldRememberManyDeliveriesSettledTogether() {
         DeliveryHistory history = history(Trace.ON);
         Happening first = consumer("first");
         int place = DeliveryHistory.NOWHERE;
@@ -85,7 +85,7 @@ class DeliveryHistoryTest implements DurabilityListener {
     }
 
     @Test
-    void shouldTellConsumersApartOfWhichAllWasForgotten() {
+    void shouldDistinguishConsumersWhoseHistoryWasEvicted() {
         DeliveryHistory history = history(Trace.ON);
         history.begin(orders, 1);
         List<Happening> consumers =
@@ -103,7 +103,7 @@ class DeliveryHistoryTest implements DurabilityListener {
     }
 
     @Test
-    void shouldRememberNoneOrAFewIfThatIsWanted() {
+    void shouldHonourAZeroOrSmallHistorySize() {
         for (Trace trace : List.of(Trace.OFF, Trace.SAMPLED)) {
             DeliveryHistory history = history(trace);
             history.begin(orders, 1);

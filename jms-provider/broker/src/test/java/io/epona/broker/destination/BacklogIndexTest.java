@@ -48,7 +48,7 @@ class BacklogIndexTest {
     }
 
     @Test
-    void shouldCountOrderAndReplaceAsAPlainListDoes() {
+    void shouldCountOrderAndReplaceLikeAPlainList() {
         long firstSeed = Long.getLong("epona.seed", new Random().nextLong());
         for (long seed = firstSeed; seed != firstSeed + 4; seed++) {
             try {

@@ -42,7 +42,7 @@ class TargetTableTest {
     }
 
     @Test
-    void shouldTellNamesApartHoweverTheyDiffer() {
+    void shouldDistinguishNamesWithAnyDifference() {
         List<String> names =
                 List.of("", "a", "b", "ab", "orders", "orders.eu", "orders.us", "orders.eu.1", "orders.eu.2");
         names.forEach(this::add);
@@ -56,7 +56,7 @@ class TargetTableTest {
     }
 
     @Test
-    void shouldFindNumberedNamesAtTheirFirstPlaces() {
+    void shouldFindNumberedNamesAtTheFirstProbe() {
         for (int i = 0; i < 10_000; i++) {
             add("orders." + i);
         }

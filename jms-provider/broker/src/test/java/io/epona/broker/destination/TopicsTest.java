@@ -30,7 +30,7 @@ class TopicsTest {
     }
 
     @Test
-    void shouldHaveThoseToPatternsThatMatchAndNoOthers() {
+    void shouldReturnOnlyMatchingPatternSubscriptions() {
         Topic early = topic("a.b");
         Topic pattern = topic("a.*");
         for (int i = 0; i < 100; i++) {
@@ -48,7 +48,7 @@ class TopicsTest {
     }
 
     @Test
-    void shouldHaveThemWithWhatTheyAreToGet() throws Exception {
+    void shouldReturnPatternSubscriptionsWithTheirSelectors() throws Exception {
         Admission some = new Admission(Selector.parse("JMSPriority = 9"), null);
         Topic early = topic("a.b");
         Topic pattern = topic("#");
@@ -60,7 +60,7 @@ class TopicsTest {
     }
 
     @Test
-    void shouldLeaveToPatternsWhatTopicsThatAreGoneHad() {
+    void shouldKeepMessagesOfDeletedTopicsInPatternSubscriptions() {
         Topic gone = topic("a.b");
         Topic pattern = topic("a.*");
         MessageQueue subscription = subscribe(pattern, Admission.ALL);
@@ -74,7 +74,7 @@ class TopicsTest {
     }
 
     @Test
-    void shouldLimitTheSubscriptionsOfPatternsThatALaterTopicMayMatchTogether() throws Exception {
+    void shouldLimitPatternSubscriptionsThatOneFutureTopicCouldMatch() throws Exception {
         Topic first = topic("a.*");
         Topic second = topic("*.b");
         MessageQueue subscription = subscribe(first, Admission.ALL);
@@ -90,7 +90,7 @@ class TopicsTest {
     }
 
     @Test
-    void shouldLoseThoseThatEnd() {
+    void shouldRemoveEndedSubscriptions() {
         Topic early = topic("a.b");
         Topic first = topic("a.#");
         Topic second = topic("#.b");

@@ -12,7 +12,7 @@ class DueTimesTest {
     private static final int RANGE = 20_000;
 
     @Test
-    void shouldAgreeWithAMap() {
+    void shouldBehaveLikeAMap() {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         DueTimes times = new DueTimes();

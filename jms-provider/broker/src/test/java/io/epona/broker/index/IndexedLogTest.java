@@ -76,7 +76,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
 
     @Override
     public void onDurable(long position) {
-        // The test asks for it.
+        // The test requests it explicitly.
     }
 
     @Override
@@ -167,7 +167,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     private void runTasks() {
-        // What they schedule is for the next time.
+        // Tasks scheduled by these tasks run next time.
         for (Runnable task : List.copyOf(tasks)) {
             tasks.remove(task);
             task.run();
@@ -198,7 +198,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
         return positions(log.walk(base, journal.appendPosition(), null));
     }
 
-    /** How many records have to be looked at to find something. */
+    /** Number of records scanned to evaluate the selector. */
     private int records(String selector) {
         return positions(selector).size();
     }
@@ -238,7 +238,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldLookAtFewRecords() {
+    void shouldScanFewRecords() {
         append();
         assertEquals(COUNT, records("JMSMessageID = 'ID:17'"));
 
@@ -253,7 +253,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldFindWhatCameAfterTheNewestSegmentWasIndexedInPart() {
+    void shouldFindRecordsAppendedAfterAPartialIndex() {
         append();
         awaitIndexes();
         int before = records("customer = 1");
@@ -266,7 +266,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
         assertEquals(unindexed + 2, records("JMSMessageID = 'ID:17'"));
     }
 
-    /** The numbers of the messages that a sieve lets through, of all in the log. */
+    /** The numbers of the messages in the log that pass the prefilter. */
     private List<Integer> sifted(Sieve sieve) {
         List<Long> all = positions(log.walk(journal.oldestPosition(), journal.appendPosition(), null));
         return IntStream.range(0, all.size())
@@ -276,7 +276,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldSiftByIndexesThatAreYoungerThanTheSieve() throws Exception {
+    void shouldUseIndexesNewerThanThePrefilter() throws Exception {
         Sieve sieve = log.sieve(Selector.parse("order = 1234"));
         append();
         awaitIndexes();
@@ -289,7 +289,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldLetThroughWhatCameAfterASieveHasAsked() throws Exception {
+    void shouldPassRecordsAppendedAfterThePrefilterQuery() throws Exception {
         append();
         awaitIndexes();
         Sieve sieve = log.sieve(Selector.parse("customer = 0"));
@@ -306,7 +306,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldIndexAllOfAQuietLogThatIsWrittenWithoutSyncs() {
+    void shouldFullyIndexAnIdleUnsyncedLog() {
         write(COUNT, DurabilityLevel.OS);
 
         awaitIndexes();
@@ -316,7 +316,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldIndexWhatIsSyncedOfABusyLogWithoutSyncingTheRest() {
+    void shouldIndexTheSyncedPartOfABusyLogWithoutForcingASync() {
         long startNs = System.nanoTime();
         while (indexes().size() < 2) {
             assertTrue(System.nanoTime() - startNs < DEADLINE_NS, "waited for too long");
@@ -330,7 +330,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldIndexAnewWhenOtherPropertiesAreDeclared() {
+    void shouldReindexWhenOtherPropertiesAreDeclared() {
         append();
         awaitIndexes();
 
@@ -355,7 +355,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldFindIndexesOfAnEarlierRunAndDropThoseOfNothing() throws Exception {
+    void shouldReuseIndexesOfAnEarlierRunAndDropOrphans() throws Exception {
         append();
         awaitIndexes();
         long modified = Files.getLastModifiedTime(indexes().get(0)).toMillis();
@@ -381,7 +381,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     @Test
-    void shouldPassOverSegmentsThatWereDroppedMeanwhile() {
+    void shouldSkipDroppedSegments() {
         append();
         awaitIndexes();
         append();
@@ -412,7 +412,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
         await(() -> !indexes().isEmpty());
     }
 
-    /** The broker goes on for so many seconds, with time for what other threads do meanwhile. */
+    /** Advances the broker by this many seconds and lets background threads catch up. */
     private void passes(int seconds) {
         passedNs += TimeUnit.SECONDS.toNanos(seconds);
         int[] turns = {0};

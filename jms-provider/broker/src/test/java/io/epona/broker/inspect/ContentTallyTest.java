@@ -58,7 +58,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldCountDeliveriesOfWhatIsThere() {
+    void shouldCountDeliveriesOfExistingMessages() {
         addQueue(1, "orders");
         addMessage(10, "QUEUE", "orders", 1L);
         add("MessagesReturned", Map.of("queue", 1L, "numbers", List.of(10L, 11L), "deliveryCounts", List.of(3L, 4L)));
@@ -73,7 +73,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldCountMessagesOfAQueueThatIsNamedBehindThem() {
+    void shouldCountMessagesOfAQueueDeclaredAfterThem() {
         addMessage(7, "QUEUE", "orders", ORDERS);
         addQueue(ORDERS, "orders");
 
@@ -84,7 +84,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldNameAQueueAfterItsMessagesIfTheLogDoesNotSay() {
+    void shouldDeriveAMissingQueueNameFromItsMessages() {
         addMessage(7, "QUEUE", "orders", ORDERS);
 
         assertEquals("orders", content.nameOf(ORDERS));
@@ -100,7 +100,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldPassOverRemovalsOfWhatIsNotThere() {
+    void shouldIgnoreRemovalsOfUnknownMessages() {
         remove(ORDERS, 1L, 2L);
         addQueue(ORDERS, "orders");
         addMessage(7, "QUEUE", "orders", ORDERS);
@@ -112,7 +112,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldFindAMessageWhereItWasCopiedTo() {
+    void shouldFindARelocatedMessage() {
         addQueue(ORDERS, "orders");
         addQueue(BILLS, "bills");
         addMessage(7, "QUEUE", "orders", ORDERS, BILLS);
@@ -130,7 +130,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldTakeTheTargetsOfACopyForAllThatHaveIt() {
+    void shouldTreatTheTargetsOfACopyAsComplete() {
         addMessage(7, "QUEUE", "orders", ORDERS, BILLS);
         relocate(7, List.of(ORDERS), List.of(0L));
 
@@ -140,7 +140,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldAddACopyOfWhatTheLogNoLongerHas() {
+    void shouldAddACopyWhoseOriginalWasDropped() {
         relocate(7, List.of(ORDERS), List.of(0L));
 
         assertEquals(1, content.liveCount());
@@ -179,7 +179,7 @@ class ContentTallyTest {
     }
 
     @Test
-    void shouldCountEffectsThatItDoesNotKnow() {
+    void shouldCountUnknownEffects() {
         add(EffectReader.UNKNOWN, Map.of("recordType", 99L, "length", 8L));
 
         assertEquals(1, content.unknownCount());

@@ -75,7 +75,7 @@ class MessageImportTest {
     }
 
     @Test
-    void shouldNumberBehindWhatWasGiven() throws Exception {
+    void shouldNumberMessagesAfterTheLastAssignedNumber() throws Exception {
         append(
                 NumbersGivenEncoder.TEMPLATE_ID,
                 NumbersGivenEncoder.SCHEMA_VERSION,
@@ -89,7 +89,7 @@ class MessageImportTest {
     }
 
     @Test
-    void shouldUseTheDestinationsThatThereAre() throws Exception {
+    void shouldUseExistingDestinations() throws Exception {
         importAll(message("queue://orders"), message("topic://prices", "subscriptions", subscription("client")));
         importAll(message("queue://orders"), message("topic://prices", "subscriptions", subscription("client")));
 
@@ -100,7 +100,7 @@ class MessageImportTest {
     }
 
     @Test
-    void shouldNotAddATopicsMessageThatNobodyIsToHave() throws Exception {
+    void shouldNotAddATopicMessageWithoutSubscribers() throws Exception {
         try (MessageImport open = MessageImport.open(directory)) {
             assertFalse(open.add(message("topic://prices")));
         }
@@ -157,7 +157,7 @@ class MessageImportTest {
 
         @Override
         public void onBatch(RecordView view, long syncedPosition) {
-            // It says nothing about messages.
+            // Irrelevant to messages.
         }
 
         @Override

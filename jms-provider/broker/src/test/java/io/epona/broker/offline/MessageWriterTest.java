@@ -28,7 +28,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void shouldNameTheFieldThatIsWrong() {
+    void shouldNameTheInvalidField() {
         assertEquals("field is missing: field=destination", problem(fields("destination", null)));
         assertEquals("field is missing: field=bodyKind", problem(fields("bodyKind", null)));
         assertEquals("kind of a body is unknown: bodyKind=poem", problem(fields("bodyKind", "poem")));
@@ -57,7 +57,7 @@ class MessageWriterTest {
         "int, 2147483648",
         "int, -2147483649",
     })
-    void shouldRefuseNumbersThatTheirTypeCannotHold(String type, long value) {
+    void shouldRejectNumbersThatTheirTypeCannotHold(String type, long value) {
         assertEquals(
                 "value does not match its type: field=properties.count type=" + type,
                 problem(fields("properties", Map.of("count", Map.of(type, value)))));
@@ -72,12 +72,12 @@ class MessageWriterTest {
         "int, 2147483647",
         "int, -2147483648",
     })
-    void shouldTakeNumbersThatTheirTypeCanHold(String type, long value) throws BadMessageException {
+    void shouldAcceptNumbersThatTheirTypeCanHold(String type, long value) throws BadMessageException {
         new MessageWriter().write(fields("properties", Map.of("count", Map.of(type, value))));
     }
 
     @Test
-    void shouldRefuseValuesThatDoNotCarryTheirType() {
+    void shouldRejectUntypedValues() {
         assertEquals(
                 "value must be an object that maps its type to the value: field=properties.count",
                 problem(fields("properties", Map.of("count", 1L))));
@@ -93,7 +93,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void shouldRefuseAMessageThatIsTooLongAndTakeTheLongest() throws BadMessageException {
+    void shouldRejectAnOversizedMessageAndAcceptTheLargest() throws BadMessageException {
         int empty = new MessageWriter().write(fields("body", "")).encoded().length;
         int room = Protocol.MAX_MESSAGE_LENGTH - empty;
 
@@ -105,7 +105,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void shouldTellOfFieldsThatItDoesNotKnow() throws BadMessageException {
+    void shouldReportUnknownFields() throws BadMessageException {
         MessageWriter writer = new MessageWriter();
         writer.write(fields("colour", "red"));
         writer.write(fields("subscriptions", List.of(Map.of("clientId", "c", "name", "n", "size", 1L))));

@@ -46,7 +46,7 @@ class ConsumerPriorityTest {
     }
 
     @Test
-    void shouldServeThoseOfAHigherPriorityFirstAndInTurn() {
+    void shouldServeHigherPriorityConsumersFirstAndRoundRobin() {
         Reader low = new Reader(-1, 10, null);
         Reader usual = new Reader(0, 10, null);
         Reader high = new Reader(5, 2, null);
@@ -66,7 +66,7 @@ class ConsumerPriorityTest {
     }
 
     @Test
-    void shouldGiveOthersWhatThoseOfAHigherPriorityDoNotWant() {
+    void shouldGiveOthersWhatHigherPriorityConsumersDoNotSelect() {
         Reader usual = new Reader(0, 10, null);
         Reader high = new Reader(1, 10, (chunk, index) -> chunk.number(index) % 2 == 0);
 
@@ -79,7 +79,7 @@ class ConsumerPriorityTest {
     }
 
     @Test
-    void shouldLetOneConsumerFollowAnotherOnceAllIsSettled() {
+    void shouldSwitchConsumersOnceAllIsSettled() {
         queue.setExclusive(true);
         Reader first = new Reader(0, 2, null);
         Reader second = new Reader(0, 10, null);

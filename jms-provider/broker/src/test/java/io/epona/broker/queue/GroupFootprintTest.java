@@ -57,12 +57,12 @@ class GroupFootprintTest {
     }
 
     @Test
-    void shouldTakeNoMoreThanTheManualSaysForAnActiveGroup() throws IllegalAccessException {
+    void shouldStayWithinTheDocumentedMemoryPerActiveGroup() throws IllegalAccessException {
         queue.attach(consumer);
         consumer.limitInFlight(Integer.MAX_VALUE);
         consumer.activate();
         consumer.addCredit(Integer.MAX_VALUE, Integer.MAX_VALUE);
-        // Whatever has just grown is emptier than at other times, so it is looked at again and again.
+        // A structure that has just grown is emptier than usual, so measure repeatedly.
         handOut(100_000);
         while (lastNumber < 600_000) {
             handOut((int) lastNumber / 20);

@@ -18,7 +18,7 @@ class GroupModelTest {
     private static final int STEPS = 3_000;
 
     @Test
-    void shouldNeverHaveAGroupAtTwoConsumersNorOutOfOrder() {
+    void shouldKeepEachGroupExclusiveAndInOrder() {
         Long single = Long.getLong("epona.seed");
         long first = single == null ? System.nanoTime() : single;
         for (long seed = first; seed < first + (single == null ? RUNS : 1); seed++) {
@@ -30,7 +30,7 @@ class GroupModelTest {
         }
     }
 
-    /** Where a message is: READY, DELAYED since it came back, or LOCKED by a reader or by a branch, which is null. */
+    /** A message's state: READY, DELAYED after a requeue, or LOCKED by a reader (null for a branch). */
     private record Place(int group, int priority, EntryState state, Object holder) {
         Place now(EntryState next, Object newHolder) {
             return new Place(group, priority, next, newHolder);
@@ -118,7 +118,7 @@ class GroupModelTest {
             }
         }
 
-        /** A message that was in flight is consumed, or comes back at once or later. */
+        /** Consumes an in-flight message, or requeues it with or without a delay. */
         private void end(EntryChunk chunk, int index, boolean isConsumed) {
             long number = chunk.number(index);
             if (isConsumed) {
@@ -200,7 +200,7 @@ class GroupModelTest {
             }
         }
 
-        /** As an administrator does, or the time. */
+        /** As an administrator or expiry would. */
         private void removeAnyReady() {
             Map.Entry<Long, Place> any = places.ceilingEntry((long) (random.nextDouble() * lastNumber));
             if (any != null && any.getValue().state() == EntryState.READY) {

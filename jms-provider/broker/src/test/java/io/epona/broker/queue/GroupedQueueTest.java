@@ -19,7 +19,7 @@ class GroupedQueueTest {
     private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
     private long lastNumber;
 
-    /** A consumer with what it has in flight, by delivery ids. */
+    /** A consumer and its in-flight messages, by delivery id. */
     private final class Reader implements DeliveryTarget {
         private final TreeMap<Long, Long> held = new TreeMap<>();
         private final List<Long> firsts = new ArrayList<>();
@@ -67,7 +67,7 @@ class GroupedQueueTest {
             }
         }
 
-        /** All comes back; the first message waits until a time, unless that is 0. */
+        /** Requeues everything. The first message is delayed until {@code dueMs} unless that is 0. */
         void putBack(long dueMs) {
             boolean[] isFirst = {true};
             consumer.takeInFlight(Long.MIN_VALUE, Long.MAX_VALUE, (chunk, index) -> {
@@ -121,7 +121,7 @@ class GroupedQueueTest {
     }
 
     @Test
-    void shouldLetOthersPassAGroupWhoseConsumerTakesNoMore() {
+    void shouldLetOtherGroupsPassAGroupWhoseConsumerIsFull() {
         Reader first = new Reader(1);
         add(1, 1, 1, 2, 0);
         Reader second = new Reader(10);
@@ -140,7 +140,7 @@ class GroupedQueueTest {
     }
 
     @Test
-    void shouldLetAGroupWaitForItsDelayedMessageAndNobodyElse() {
+    void shouldBlockOnlyTheGroupOfADelayedMessage() {
         Reader reader = new Reader(2);
         add(1, 1);
         dispatch(0);
@@ -171,7 +171,7 @@ class GroupedQueueTest {
     }
 
     @Test
-    void shouldDealOutBusyGroupsAnewWhenTheyAreSettledAfterAConsumerHasCome() {
+    void shouldRebalanceBusyGroupsOnceSettledAfterAConsumerJoins() {
         Reader first = new Reader(10);
         first.consumer.treatGroups(false, true);
         add(1, 2);
@@ -190,7 +190,7 @@ class GroupedQueueTest {
     }
 
     @Test
-    void shouldNotKeepBackWhatATransactionNeedsToEnd() {
+    void shouldNotWithholdMessagesThatATransactionNeedsToFinish() {
         Reader first = new Reader(2);
         first.consumer.treatGroups(false, true);
         add(1, 1, 1);
@@ -207,7 +207,7 @@ class GroupedQueueTest {
     }
 
     @Test
-    void shouldLetASessionGoOnWithAGroupWhoseConsumerItHasClosed() {
+    void shouldLetASessionContinueAGroupAfterClosingItsConsumer() {
         Object session = new Object();
         Reader closed = new Reader(1, session, null);
         add(1, 1);

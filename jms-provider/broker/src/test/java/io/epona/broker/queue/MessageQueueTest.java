@@ -72,7 +72,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldWithholdDurableMessagesUntilWhatPutThemThereIsDurable() {
+    void shouldWithholdMessagesUntilTheirEnqueueIsDurable() {
         for (int i = 1; i <= 6; i++) {
             add(i, 4);
         }
@@ -89,7 +89,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldWithholdAllUntilItIsDurableThatAClientWasGivenUp() {
+    void shouldWithholdAllUntilAClientExpiryIsDurable() {
         for (int i = 1; i <= 3; i++) {
             add(i, 4);
         }
@@ -107,7 +107,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldStopAtTheCreditAndGoOnWithMore() {
+    void shouldStopAtTheCreditLimitAndResumeOnMoreCredit() {
         for (int i = 1; i <= 5; i++) {
             add(i, 4);
         }
@@ -122,7 +122,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldNotKeepAConsumerInLineThatIsDetached() {
+    void shouldNotScheduleADetachedConsumer() {
         List<MessageQueue> scheduled = new ArrayList<>();
         MessageQueue idle = new MessageQueue(1, "orders", true, scheduled::add);
         QueueConsumer consumer = new QueueConsumer(idle, new Recorder());
@@ -158,7 +158,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldKeepWhatComesBackWhenAllAroundItIsGone() {
+    void shouldKeepARequeuedMessageWhoseNeighboursAreGone() {
         QueueConsumer consumer = consumer(1_000);
         for (int i = 1; i <= 300; i++) {
             add(i, 4);
@@ -177,7 +177,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldGiveConsumersTheirTurns() {
+    void shouldDeliverRoundRobin() {
         List<Long> other = new ArrayList<>();
         QueueConsumer first = consumer(10);
         QueueConsumer second = new QueueConsumer(queue, new DeliveryTarget() {
@@ -206,7 +206,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldDeliverReturnedMessagesFirstAndInOrder() {
+    void shouldDeliverRequeuedMessagesFirstAndInOrder() {
         for (int i = 1; i <= 6; i++) {
             add(i, 4);
         }
@@ -223,7 +223,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldKeepOrderWhenAHeldMessageAheadComesBack() {
+    void shouldKeepOrderWhenAnEarlierUnacknowledgedMessageIsRequeued() {
         for (int i = 1; i <= 4; i++) {
             add(i, 4);
         }
@@ -239,7 +239,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldGoOnWhenThereIsRoomInFlightAgain() {
+    void shouldResumeBelowTheInFlightLimit() {
         QueueConsumer consumer = consumer(10);
         consumer.limitInFlight(2);
         for (int i = 1; i <= 4; i++) {
@@ -255,7 +255,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldRefuseToLetTwoHoldOneMessage() {
+    void shouldRejectTwoHoldersOfOneMessage() {
         add(1, 4);
         consumer(1);
         dispatch(ALL_DURABLE);
@@ -279,7 +279,7 @@ class MessageQueueTest {
         assertEquals(List.of(1L), delivered);
     }
 
-    /** Random adds, deliveries, acknowledgements, returns and recoveries against a sorted map. */
+    /** Checks random adds, deliveries, acknowledgements, requeues and recoveries against a sorted map. */
     @Test
     void shouldBehaveLikeASortedMap() {
         long seed = System.nanoTime();

@@ -32,7 +32,7 @@ class QueueConsumerTest {
     }
 
     @Test
-    void shouldHoldOthersUpWhileItHasMessagesAndMoreWait() {
+    void shouldBlockOthersWhileItHoldsMessagesAndMoreWait() {
         queue.attach(consumer);
         consumer.activate();
         consumer.addCredit(2, 1 << 30);

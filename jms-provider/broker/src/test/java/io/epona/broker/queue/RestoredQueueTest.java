@@ -47,7 +47,7 @@ class RestoredQueueTest {
     }
 
     @Test
-    void shouldDeliverRelocatedMessagesInTheirPlace() {
+    void shouldDeliverRelocatedMessagesInTheirOriginalOrder() {
         for (long number = 1_000; number < 3_000; number++) {
             restore(number, number * 8);
         }
@@ -64,7 +64,7 @@ class RestoredQueueTest {
     }
 
     @Test
-    void shouldKeepTheDeliveryCountOfAMessageThatIsSaidAgain() {
+    void shouldKeepTheDeliveryCountOfARewrittenMessage() {
         queue.recovery().restore(1, 8, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 3));
         queue.recovery().restore(1, 16, 100, PRIORITY, 0, 0, EntryTraits.of(2, false, 0));
 
@@ -76,7 +76,7 @@ class RestoredQueueTest {
     }
 
     @Test
-    void shouldHoldWhatWasSaidLastWhateverTheOrder() {
+    void shouldKeepTheLatestStateInAnyRecordOrder() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         Map<Long, Long> model = new TreeMap<>();

@@ -18,7 +18,7 @@ class SelectiveQueueTest {
 
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
 
-    /** A consumer with what it got, and how many messages it had to look into. */
+    /** A consumer, its deliveries, and the number of messages it had to evaluate. */
     private final class Reader implements DeliveryTarget {
         private final List<Long> delivered = new ArrayList<>();
         private final QueueConsumer consumer;
@@ -66,7 +66,7 @@ class SelectiveQueueTest {
         return queue.dispatch(new Turn().begin(durablePosition, 0, 256, 1, queue::remove));
     }
 
-    /** As many turns as it takes; how many there were. */
+    /** Dispatches until idle and returns the number of turns. */
     private int dispatch() {
         int turns = 1;
         while (turn(ALL_DURABLE) == DispatchResult.LIMIT) {
@@ -76,7 +76,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldDeliverWhatIsWantedByPriorityThenArrival() {
+    void shouldDeliverMatchesByPriorityThenArrival() {
         add(1, 10, PRIORITY);
         add(11, 20, 9);
         Reader even = new Reader(number -> number % 5 == 0, 10);
@@ -87,7 +87,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldWithholdDurableMessagesUntilWhatPutThemThereIsDurable() {
+    void shouldWithholdMessagesUntilTheirEnqueueIsDurable() {
         add(1, 10, PRIORITY);
         queue.withhold(5, 1_000);
         Reader even = new Reader(number -> number % 2 == 0, 10);
@@ -99,7 +99,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldLookAtEachMessageOnce() {
+    void shouldEvaluateEachMessageOnce() {
         add(1, 100_000, PRIORITY);
         Reader rare = new Reader(number -> number == 70_000 || number > 100_000, 10);
 
@@ -120,7 +120,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldFindWhatComesInThePlaceOfMessagesThatAreGone() {
+    void shouldFindMessagesThatReuseFreedSlots() {
         Reader odd = new Reader(number -> number % 2 == 1, 100);
         Reader even = new Reader(number -> number % 2 == 0, 100);
 
@@ -222,7 +222,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldGetWhatAnotherConsumerPutsBack() {
+    void shouldGetMessagesRequeuedByAnotherConsumer() {
         add(1, 20, PRIORITY);
         Reader plain = new Reader(null, 20);
         dispatch();
@@ -240,7 +240,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldHeedCredit() {
+    void shouldRespectCredit() {
         add(1, 100, PRIORITY);
         Reader even = new Reader(number -> number % 2 == 0, 1);
         dispatch();
@@ -265,7 +265,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldDropWhatHasExpiredOnItsWay() {
+    void shouldDropExpiredMessagesWhileScanning() {
         queue.add(1, 8, LENGTH, PRIORITY, 1_000, 0, EntryTraits.of(1, false, 0));
         queue.add(2, 16, LENGTH, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
         Reader all = new Reader(number -> true, 10);
@@ -296,7 +296,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldGoOnOverChunksThatAreGone() {
+    void shouldSkipRemovedChunks() {
         add(1, 2_000, PRIORITY);
         Reader late = new Reader(number -> number > 1_990, 100);
         turn(ALL_DURABLE);
@@ -310,7 +310,7 @@ class SelectiveQueueTest {
     }
 
     @Test
-    void shouldWalkInOrderOfDeliveryFromWhereItStood() {
+    void shouldResumeAScanInDeliveryOrder() {
         add(1, 600, PRIORITY);
         add(601, 1_300, 7);
         add(1_301, 1_310, PRIORITY);
@@ -347,7 +347,7 @@ class SelectiveQueueTest {
         assertEquals(expected, seen);
     }
 
-    /** Random adds, deliveries, acknowledgements, returns and removals by two selective readers and a plain one. */
+    /** Random adds, deliveries, acknowledgements, requeues and removals by two selective readers and a plain one. */
     @Test
     void shouldLoseNothingAndScanNothingTwice() {
         long seed = System.nanoTime();

@@ -62,7 +62,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldNotDeliverBeforeTheTime() {
+    void shouldNotDeliverBeforeTheDueTime() {
         add(1, PRIORITY, 0, 100);
         add(2, PRIORITY, 0, 0);
 
@@ -106,7 +106,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldShowWhatIsDueToSelectiveConsumers() {
+    void shouldDeliverDueMessagesToSelectiveConsumers() {
         List<Long> selected = new ArrayList<>();
         QueueConsumer even = new QueueConsumer(
                 queue,
@@ -140,7 +140,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldExpireAtTheTimeWithoutAConsumer() {
+    void shouldExpireOnTimeWithoutAConsumer() {
         add(1, PRIORITY, 100, 0);
         add(2, PRIORITY, 0, 0);
         add(3, PRIORITY, 100, 200);
@@ -155,7 +155,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldExpireWhatComesBackTooLate() {
+    void shouldExpireAMessageRequeuedTooLate() {
         add(1, PRIORITY, 100, 0);
         assertEquals(List.of(1L), deliver(10, 50));
         advanceTo(200);
@@ -179,7 +179,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldForgetTheTimesOfAnIndexThatGoes() {
+    void shouldDropTheTimersOfARemovedIndex() {
         add(1, PRIORITY, 100, 0);
         add(2, 9, 0, 50);
 
@@ -189,7 +189,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldKeepWhatExpiredAndCannotGo() {
+    void shouldKeepAnExpiredMessageThatCannotBeRemoved() {
         add(1, PRIORITY, 100, 0);
         EntryChunk chunk = deadlines.pollDue(100);
         Rescheduling.onDeadline(queue, chunk, 100, (entry, index) -> Rescheduling.keepExpired(queue, entry, index, 300));
@@ -201,7 +201,7 @@ class TimedQueueTest {
     }
 
     @Test
-    void shouldNotCountWhatLeftBeforeTheRestart() {
+    void shouldNotCountMessagesRemovedBeforeTheRestart() {
         for (int number = 1; number <= 3; number++) {
             queue.recovery().restore(number, 8L * number, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
         }
@@ -257,7 +257,10 @@ class TimedQueueTest {
         }
     }
 
-    /** Random adds, deliveries, returns with and without delay, acknowledgements and time against sorted maps. */
+    /**
+     * Checks random adds, deliveries, delayed and immediate requeues, acknowledgements and clock steps against sorted
+     * maps.
+     */
     @Test
     void shouldBehaveLikeASimpleModel() {
         long seed = System.nanoTime();

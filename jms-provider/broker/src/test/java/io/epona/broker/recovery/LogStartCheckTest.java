@@ -38,7 +38,7 @@ class LogStartCheckTest {
     }
 
     @Test
-    void shouldRefuseALateStartWithoutAnyDrop() {
+    void shouldRejectALateStartWithoutAnyDrop() {
         assertThrows(JournalCorruptException.class, this::check);
     }
 
@@ -48,7 +48,7 @@ class LogStartCheckTest {
         assertThrows(JournalCorruptException.class, this::check);
         dropBefore(EffectsFormat.SUPPORTED, BASE);
         assertDoesNotThrow(() -> check());
-        // A crash came before the file was deleted.
+        // A crash occurred before the file was deleted.
         dropBefore(EffectsFormat.SUPPORTED, 2 * BASE);
         assertDoesNotThrow(() -> check());
     }

@@ -26,7 +26,7 @@ class RetainedLogTest {
         return new RetainedLog(journal, new Policies(settings), () -> nowMs);
     }
 
-    /** Begins another segment; where. */
+    /** Starts another segment and returns its position. */
     private long appendSegment() {
         long newest = journal.segment(journal.appendPosition()).basePosition();
         while (journal.segment(journal.appendPosition()).basePosition() == newest) {
@@ -37,7 +37,7 @@ class RetainedLogTest {
     }
 
     @Test
-    void shouldKeepNothingUnlessAskedTo() {
+    void shouldRetainNothingUnlessConfigured() {
         appendSegment();
 
         assertEquals(journal.appendPosition(), retained().start());
@@ -60,7 +60,7 @@ class RetainedLogTest {
     }
 
     @Test
-    void shouldKeepNoMoreThanSoManyBytes() {
+    void shouldEnforceTheByteLimit() {
         RetainedLog retained = retained(new Retention(0, journal.segmentLength()));
         long first = journal.oldestPosition();
         long second = appendSegment();
@@ -72,7 +72,7 @@ class RetainedLogTest {
     }
 
     @Test
-    void shouldGiveUpOneSegmentAfterTheOtherWhenTheDiskFillsUp() {
+    void shouldDropSegmentsOneByOneWhenTheDiskFillsUp() {
         RetainedLog retained = retained(new Retention(RETENTION_MS, 0));
         long second = appendSegment();
         long third = appendSegment();

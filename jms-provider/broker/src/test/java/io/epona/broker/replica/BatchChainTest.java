@@ -82,7 +82,7 @@ class BatchChainTest {
     }
 
     @Test
-    void shouldTellATornBatchFromRecordsOfAnotherWriter() throws Exception {
+    void shouldDistinguishATornBatchFromRecordsOfAnotherWriter() throws Exception {
         long hash = apply(1, batch(CLUSTER, 0, "a")).hash();
         DurabilityListener deaf = new DurabilityListener() {
             @Override

@@ -24,7 +24,7 @@ class BatchOrderTest {
     }
 
     @Test
-    void shouldPassOverWhatComesAgain() {
+    void shouldSkipDuplicates() {
         order.onTerm(1);
         accept(1, 1, 0, true, "a");
         accept(1, 1, 0, true, "a");
@@ -39,7 +39,7 @@ class BatchOrderTest {
     }
 
     @Test
-    void shouldTakeNothingBehindAGapUntilItIsFilled() {
+    void shouldAcceptNothingAfterAGapUntilItIsFilled() {
         order.onTerm(1);
         accept(1, 2, 0, true, "b");
         accept(1, 1, 1, true, "a");
@@ -50,7 +50,7 @@ class BatchOrderTest {
     }
 
     @Test
-    void shouldTakeNothingOfALeaderWhoseTermIsOver() {
+    void shouldAcceptNothingFromALeaderOfAnOldTerm() {
         order.onTerm(1);
         accept(1, 1, 0, true, "a");
         accept(1, 2, 0, false, "half of it");
@@ -65,7 +65,7 @@ class BatchOrderTest {
     }
 
     @Test
-    void shouldGoOnFromWhereItWasSavedWithinABatch() {
+    void shouldResumeFromAPositionSavedWithinABatch() {
         order.onTerm(3);
         accept(3, 1, 0, true, "a");
         accept(3, 2, 0, false, "b");

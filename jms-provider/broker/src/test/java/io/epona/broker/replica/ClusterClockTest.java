@@ -10,7 +10,7 @@ class ClusterClockTest {
     private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
 
     private long passedMs;
-    /** How far the clock of this machine is ahead of that of the leader. */
+    /** How far the local clock is ahead of the leader's. */
     private long aheadMs;
 
     private final ClusterClock clock =
@@ -28,7 +28,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldGoByTheMachineIfThatAgreesWithTheLeader() {
+    void shouldUseTheLocalClockIfItAgreesWithTheLeader() {
         hearForTwoSeconds();
         clock.takeOver();
         passedMs += HOUR_MS;
@@ -40,7 +40,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldNotGoBackIfTheMachineIsBehind() {
+    void shouldNotGoBackIfTheLocalClockIsBehind() {
         aheadMs = -HOUR_MS;
         clock.hear(leaderMs());
         passedMs += 5_000;
@@ -54,7 +54,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldCatchUpSlowlyIfTheMachineIsAhead() {
+    void shouldCatchUpSlowlyIfTheLocalClockIsAhead() {
         aheadMs = 2 * HOUR_MS;
         hearForTwoSeconds();
         clock.takeOver();
@@ -66,9 +66,9 @@ class ClusterClockTest {
         assertEquals(leaderMs() + 500, clock.time());
     }
 
-    /** A node that was away for an hour hears in a moment what was said meanwhile. */
+    /** A node that was down for an hour replays that hour's timestamps in a moment. */
     @Test
-    void shouldNotTakeThePastForThePresent() {
+    void shouldNotTreatReplayedTimestampsAsCurrent() {
         for (long agoMs = HOUR_MS; agoMs > HOUR_MS / 2; agoMs -= 1_000) {
             clock.hear(leaderMs() - agoMs);
             passedMs++;
@@ -79,7 +79,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldNotGoBackIfItTakesOverFromItself() {
+    void shouldNotGoBackWhenReelected() {
         aheadMs = 2 * HOUR_MS;
         hearForTwoSeconds();
         clock.takeOver();

@@ -34,7 +34,7 @@ public final class SimulatedCluster implements Agreement {
         clock = new ClusterClock(wallClock, nanoTime);
     }
 
-    /** A node opens its files, follows until it has all that was committed, and is elected. */
+    /** Opens a node's files, catches up with the committed log, and elects the node. */
     public Journal takeOver(SimulatedStore store, RecoveryHandler broker, DurabilityListener listener)
             throws JournalOpenException {
         leader = null;
@@ -66,7 +66,7 @@ public final class SimulatedCluster implements Agreement {
         return leader;
     }
 
-    /** A quorum has the next batch; whether there was one. */
+    /** Commits the next batch; returns whether there was one. */
     public boolean commitNext() {
         Batch batch = proposed.poll();
         if (batch != null) {

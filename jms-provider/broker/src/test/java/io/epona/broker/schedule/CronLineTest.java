@@ -40,7 +40,7 @@ class CronLineTest {
         "10-50/20 * * * *, 2026-06-05T12:10:00Z, 2026-06-05T12:30:00Z",
         "5/30 * * * *, 2026-06-05T12:05:00Z, 2026-06-05T12:35:00Z",
     })
-    void shouldKnowWhatIsNext(String line, String after, String next) {
+    void shouldComputeTheNextDueTime(String line, String after, String next) {
         assertEquals(List.of(next), due(line, after, 1));
     }
 
@@ -54,7 +54,7 @@ class CronLineTest {
         "0 3 1-7 * 01-05, false",
         "0 3 * * 6-7, false",
     })
-    void shouldKnowWhatOlderNodesCannotRead(String line, boolean isNew) {
+    void shouldDetectSyntaxThatOlderNodesCannotRead(String line, boolean isNew) {
         assertEquals(isNew, CronLine.parse(line, BERLIN).needsEffectsVersion7());
     }
 
@@ -71,13 +71,13 @@ class CronLineTest {
 
     /** On 2026-10-25 clocks go from 03:00 to 02:00. */
     @Test
-    void shouldBeDueOnceInAnHourThatComesTwice() {
+    void shouldBeDueOnceInARepeatedHour() {
         assertEquals(
                 List.of("2026-10-25T00:30:00Z", "2026-10-26T01:30:00Z"), due("30 2 * * *", "2026-10-25T00:00:00Z", 2));
     }
 
     @Test
-    void shouldGoByTheHoursThatPassIfItIsForEveryHour() {
+    void shouldFollowElapsedHoursIfHourly() {
         assertEquals(
                 List.of("2026-10-25T00:00:00Z", "2026-10-25T01:00:00Z", "2026-10-25T02:00:00Z"),
                 due("0 * * * *", "2026-10-24T23:00:00Z", 3));
@@ -96,7 +96,7 @@ class CronLineTest {
         "*/0 * * * *, field=minute value=0",
         "0 0 31 2 *, never fires",
     })
-    void shouldRefuseWhatMakesNoSense(String line, String reason) {
+    void shouldRejectInvalidExpressions(String line, String reason) {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> CronLine.parse(line, BERLIN));
         assertTrue(e.getMessage().contains(reason), e.getMessage());
     }

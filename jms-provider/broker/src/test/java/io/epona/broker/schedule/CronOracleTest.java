@@ -95,7 +95,7 @@ class CronOracleTest {
         return times;
     }
 
-    /** A line for certain hours is due when the clock first reaches or passes a time that fits. */
+    /** An expression with fixed hours is due when the clock first reaches or passes a matching time. */
     private static List<Instant> oracle(Line line, ZoneId zone, Instant from, Instant to) {
         List<Instant> times = new ArrayList<>();
         Instant begin = from.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofHours(4));

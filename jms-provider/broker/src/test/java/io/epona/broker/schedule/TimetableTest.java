@@ -92,7 +92,7 @@ class TimetableTest {
 
             @Override
             public void requestCycle() {
-                // The test runs what there is.
+                // The test runs the tasks.
             }
         };
         timetable = new Timetable(
@@ -139,7 +139,7 @@ class TimetableTest {
         timetable.add(new Schedule(state.publisher().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
     }
 
-    /** When the messages in the queue were due: their ids say so. */
+    /** The due times of the messages in the queue, taken from their ids. */
     private List<String> sent() {
         MessageReader reader = new MessageReader(journal, state.stores());
         List<String> times = new ArrayList<>();
@@ -154,7 +154,7 @@ class TimetableTest {
     }
 
     @Test
-    void shouldSendOneMessageForEachDueTimeAlsoThoseThatPassedWhileTheBrokerWasAway() throws Exception {
+    void shouldSendOncePerDueTimeIncludingThoseMissedDuringDowntime() throws Exception {
         add("often", "*/10 * * * *");
         pass(Duration.ofSeconds(10));
         pass(Duration.ofMinutes(10));
@@ -180,7 +180,7 @@ class TimetableTest {
     }
 
     @Test
-    void shouldPostponeWhileSendersArePausedAlsoOverARestart() throws Exception {
+    void shouldPostponeWhileSendersArePausedEvenAcrossARestart() throws Exception {
         set(Map.of("paused", "senders"));
         add("hourly", "0 * * * *");
         pass(Duration.ofHours(1));

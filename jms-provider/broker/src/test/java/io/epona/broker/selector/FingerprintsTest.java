@@ -66,7 +66,7 @@ class FingerprintsTest {
     }
 
     @Test
-    void shouldHaveOneInCommonWhereverASelectorTakesValuesForEqual() throws Exception {
+    void shouldShareAFingerprintForValuesEqualInASelector() throws Exception {
         int equalCount = 0;
         for (Object wanted : VALUES) {
             Selector selector = Selector.parse("value = " + literal(wanted));
@@ -102,7 +102,7 @@ class FingerprintsTest {
     }
 
     @Test
-    void shouldSayWhatASelectorNeeds() throws Exception {
+    void shouldDeriveTheFingerprintsThatASelectorRequires() throws Exception {
         assertEquals("[[[field=a, value=1]]]", needs("a = 1 AND long = 2"));
         assertEquals("[[[field=a, value=1]], [[field=b, value=x]]]", needs("1 = a AND b = 'x' AND c > 3"));
         assertEquals("[[[field=a, value=1], [field=b, value=true]]]", needs("a = 1 OR b = TRUE"));

@@ -60,7 +60,7 @@ final class SampleMessage {
         return selector.matches(encoded, OFFSET, length);
     }
 
-    /** T, F or U for unknown: what is neither true nor, negated, true. */
+    /** Returns T, F, or U (unknown) if neither the condition nor its negation is true. */
     String truth(String condition) throws SelectorSyntaxException {
         if (matches(Selector.parse(condition))) {
             return "T";

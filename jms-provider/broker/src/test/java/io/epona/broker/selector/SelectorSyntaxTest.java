@@ -80,7 +80,7 @@ class SelectorSyntaxTest {
                 "1 | BETWEEN = 1 | found=BETWEEN",
                 "1 | like = 1 | found=LIKE",
             })
-    void shouldSayWhereItGoesWrong(int position, String selector, String problem) {
+    void shouldReportTheErrorPosition(int position, String selector, String problem) {
         SelectorSyntaxException e =
                 assertThrows(SelectorSyntaxException.class, () -> Selector.parse(selector), selector);
         assertTrue(e.getMessage().contains(problem), e.getMessage());
@@ -103,7 +103,7 @@ class SelectorSyntaxTest {
     }
 
     @Test
-    void shouldTakeLongSelectorsUpToTheLimit() throws Exception {
+    void shouldAcceptLongSelectorsUpToTheLimit() throws Exception {
         assertEquals("T", message.truth("a = 2 OR ".repeat(7000) + "a = 1"));
         assertEquals("F", message.truth("a = 1 AND ".repeat(6500) + "a = 2"));
         assertEquals("T", message.truth("a" + "+1".repeat(30_000) + " = 30001"));
@@ -115,7 +115,7 @@ class SelectorSyntaxTest {
     }
 
     @Test
-    void shouldParseOrRefuseWhateverItIsGiven() {
+    void shouldParseOrRejectAnyInput() {
         String[] words = {
             "a", "b", "1", "'x'", "2.5", "NOT", "AND", "OR", "IN", "LIKE", "BETWEEN", "IS", "NULL", "(", ")", ",", "=",
             "<", ">", "+", "-", "*", "/", "ESCAPE", "TRUE", "\u0000", "'", ".", "e", "JMSType", "\ud83d"

@@ -98,7 +98,7 @@ class SelectorTest {
                 "F | age NOT LIKE '17'",
                 "F | number BETWEEN 1 AND 20",
                 "F | number NOT BETWEEN 1 AND 2",
-                // A condition that is no boolean is unknown
+                // A non-boolean condition is unknown
                 "U | age OR FALSE",
                 "U | NOT color",
                 // Numbers of all types
@@ -204,7 +204,7 @@ class SelectorTest {
         "F, T, F, T, T", "F, F, F, F, T", "F, U, F, U, T",
         "U, T, U, T, U", "U, F, F, U, U", "U, U, U, U, U",
     })
-    void shouldKnowThreeTruthValues(String left, String right, String and, String or, String notLeft) throws Exception {
+    void shouldUseThreeValuedLogic(String left, String right, String and, String or, String notLeft) throws Exception {
         String a = left.replace("T", "yes").replace("F", "no").replace("U", "missing");
         String b = right.replace("T", "yes").replace("F", "no").replace("U", "missing");
 
@@ -214,7 +214,7 @@ class SelectorTest {
     }
 
     @Test
-    void shouldTellAbsentHeaderFieldsFromEmptyOnes() throws Exception {
+    void shouldDistinguishAbsentHeaderFieldsFromEmptyOnes() throws Exception {
         SampleMessage absent = new SampleMessage().nonPersistent().priority(9);
         assertEquals("T", absent.truth("JMSMessageID IS NULL AND JMSCorrelationID IS NULL AND JMSType IS NULL"));
         assertEquals("U", absent.truth("JMSType = ''"));
@@ -225,7 +225,7 @@ class SelectorTest {
     }
 
     @Test
-    void shouldForgetTheMessageBefore() throws Exception {
+    void shouldKeepNoStateFromThePreviousMessage() throws Exception {
         Selector selector = Selector.parse("color = 'blue' OR JMSType = 'car' OR age = 17");
 
         assertTrue(message.matches(selector));

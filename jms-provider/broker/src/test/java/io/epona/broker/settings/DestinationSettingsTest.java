@@ -12,7 +12,7 @@ class DestinationSettingsTest {
     private static final DeliveryPolicy ONCE = new DeliveryPolicy(1, 0, 1, 0, 0, "", "expired.*");
 
     @Test
-    void shouldTakeTheFirstRuleThatMatches() {
+    void shouldUseTheFirstMatchingRule() {
         DestinationSettings settings =
                 DestinationSettings.DEFAULT.with("orders.new", ONCE).with("orders.#", THRICE);
 
@@ -22,7 +22,7 @@ class DestinationSettingsTest {
     }
 
     @Test
-    void shouldKnowWhereMessagesAreGivenUp() {
+    void shouldResolveTheDeadLetterDestination() {
         DestinationSettings settings =
                 DestinationSettings.DEFAULT.with("orders.new", ONCE).with("orders.#", THRICE);
 
@@ -38,7 +38,7 @@ class DestinationSettingsTest {
     }
 
     @Test
-    void shouldDelayLongerEachTimeUpToALimit() {
+    void shouldBackOffUpToALimit() {
         DeliveryPolicy policy = new DeliveryPolicy(0, 100, 2, 500, 0.5, "", "");
 
         assertEquals(100, policy.redeliveryDelayMs(1, 0.5));
@@ -52,7 +52,7 @@ class DestinationSettingsTest {
     }
 
     @Test
-    void shouldSayWhichSettingIsOutOfRange() {
+    void shouldReportWhichSettingIsOutOfRange() {
         IllegalArgumentException refusal = assertThrows(
                 IllegalArgumentException.class, () -> new DeliveryPolicy(1, 0, Double.NaN, 0, 0, "DLQ.*", ""));
 

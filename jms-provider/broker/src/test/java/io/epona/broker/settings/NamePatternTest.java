@@ -65,9 +65,9 @@ class NamePatternTest {
         assertEquals(overlaps, NamePattern.of(other).overlaps(pattern));
     }
 
-    /** Against all names of up to four words, which tell patterns of up to three words apart. */
+    /** Checks against all names of up to four words, which suffice to distinguish patterns of up to three. */
     @Test
-    void shouldCompareAsTheNamesSay() {
+    void shouldCompareConsistentlyWithTheMatchedNames() {
         List<String> names = words(List.of("a", "b", "z"), 4);
         List<String> patterns = words(List.of("a", "b", "*", "#"), 3);
         for (String pattern : patterns) {
@@ -102,7 +102,7 @@ class NamePatternTest {
 
     @ParameterizedTest
     @CsvSource({"orders, false", "orders.*, true", "#, true", "a*, false", "a.b#.c, false", "'', false"})
-    void shouldKnowPatternsFromNames(String name, boolean isPattern) {
+    void shouldDistinguishPatternsFromNames(String name, boolean isPattern) {
         assertEquals(isPattern, NamePattern.isPattern(name));
     }
 }

@@ -43,7 +43,10 @@ class CoreSimulationTest {
     private static final int SHRINK_RUNS = 150;
     private static final Pattern FRAME = Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"");
 
-    /** The parts of a message, and a refusal of held deliveries, which {@code ResumeSimulationTest} and others provoke. */
+    /**
+     * The parts of a message, and the rejection of claimed deliveries, which {@code ResumeSimulationTest} and others
+     * cover.
+     */
     private static final Set<String> NOT_ON_THE_WIRE = Set.of("Message", "Values", "HeldRefused");
 
     private final Coverage coverage = new Coverage();
@@ -73,7 +76,7 @@ class CoreSimulationTest {
         }
     }
 
-    /** The broker names them all when it rejects one. */
+    /** The broker lists all valid keys when it rejects one. */
     private static Set<String> propertyKeys() {
         String rejection = assertThrows(
                         IllegalArgumentException.class, () -> DestinationProperties.NONE.with(Map.of("none", "")))

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** An event loop whose monotonic clock moves only when it is told to. It has nothing to do with the broker's wall clock. */
 final class SimulatedLoop implements BrokerLoop {
-    /** Each reading takes some time, so that a loop that waits for a moment to pass ends. */
+    /** Each reading advances the clock, so that busy waits terminate. */
     private static final long READING_NS = 2_000;
 
     private final Queue<Task> tasks =
@@ -52,7 +52,7 @@ final class SimulatedLoop implements BrokerLoop {
                 tasks.isEmpty() ? limitNs : Math.min(limitNs, tasks.element().dueNs()));
     }
 
-    /** Runs the tasks that are due now, and not those that they schedule; whether a duty cycle has to end. */
+    /** Runs the tasks due now, but not those they schedule. Returns whether a duty cycle must end. */
     boolean runDueTasks() {
         long dueNs = nowNs;
         long last = taskCount;
@@ -67,7 +67,7 @@ final class SimulatedLoop implements BrokerLoop {
         return isDue;
     }
 
-    /** The process has ended. */
+    /** Discards all tasks, as a process exit does. */
     void clear() {
         tasks.clear();
         isCycleRequested = false;

@@ -28,14 +28,14 @@ final class SimulatedNode implements DurabilityListener {
     /** On a full second, and shortly before a full minute. */
     private static final long START_MS = 1_800_000_050_000L;
 
-    /** The wall clock moves on with each restart, so that message numbers are not used again. */
+    /** The wall clock advances with each restart, so that message numbers are not reused. */
     private static final long RESTART_MS = 5;
 
-    /** Longer than the broker ever has a client wait. */
+    /** Longer than any wait that the broker imposes on a client. */
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(60);
 
     private static final int MAX_BUSY_TURNS = 200_000;
-    /** Left alone, the broker may write so many times what its log has, and so much more. */
+    /** An idle broker may write this multiple of its log size, plus a fixed allowance. */
     private static final int IDLE_WRITE_FACTOR = 4;
 
     private static final long IDLE_WRITE_LENGTH = 40 * 1024 * 1024;
@@ -93,7 +93,7 @@ final class SimulatedNode implements DurabilityListener {
         loop.requestCycle();
     }
 
-    /** A torn tail is copied before it is cleared, for which the operator has to make room. */
+    /** A torn tail is copied before it is cleared, so the operator must free disk space. */
     private void startWithRoom() {
         isDiskFull = false;
         store.setFull(false);
@@ -103,7 +103,7 @@ final class SimulatedNode implements DurabilityListener {
         drainPipeline();
     }
 
-    /** Ends the process and starts another one; in a cluster, mostly on the other node. */
+    /** Stops the process and starts a new one; in a cluster, usually on the other node. */
     void restart(Restart how) {
         eventsUntilCrash = UNARMED;
         if (how == Restart.GRACEFUL) {
@@ -124,18 +124,21 @@ final class SimulatedNode implements DurabilityListener {
         start();
     }
 
-    /** How a crash may end the process without breaking the promise of its durability level. */
+    /** Picks a kind of crash that the durability level is guaranteed to survive. */
     Restart anyCrash() {
         boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster != null;
         return isSynced && random.nextInt(4) > 0 ? Restart.POWER_LOSS : Restart.KILL;
     }
 
-    /** Syncs what the broker writes without a sync of its own, such as delivery counts, which the model does not let go. */
+    /**
+     * Syncs data that the broker writes without an fsync, such as delivery counts, because the model does not allow
+     * losing it.
+     */
     void sync() {
         store.sync();
     }
 
-    /** The process ends after so many turns and disk operations; never, if that is negative. */
+    /** Crashes the process after this many turns and disk operations; never, if negative. */
     void crashAfter(int events) {
         eventsUntilCrash = events;
     }
@@ -155,7 +158,7 @@ final class SimulatedNode implements DurabilityListener {
         onEvent();
     }
 
-    /** @param client is given the broker's frames, in the order of all frames to all clients */
+    /** @param client receives the broker's frames, in global order across all clients */
     SimulatedPeer connect(SimulatedPeer.FrameSink client) {
         SimulatedPeer socket =
                 new SimulatedPeer(loop, (from, frame) -> toClients.add(() -> client.onFrame(from, frame)));
@@ -172,7 +175,7 @@ final class SimulatedNode implements DurabilityListener {
         }
     }
 
-    /** Runs until there is nothing to do, and so much of the loop's time has passed. */
+    /** Runs until idle and until this much loop time has passed. */
     void idle(long ms) {
         long limit = journal.appendPosition() + IDLE_WRITE_FACTOR * journal.logLength() + IDLE_WRITE_LENGTH;
         BooleanSupplier isSpinning = () -> journal.appendPosition() > limit;
@@ -199,7 +202,7 @@ final class SimulatedNode implements DurabilityListener {
         return true;
     }
 
-    /** Gives one of those a turn that have something to do; whether there was any. */
+    /** Runs one of the components that have work; returns whether there was one. */
     private boolean turn() {
         if (random.nextInt(settings.pipelineOneIn()) == 0) {
             store.pollPipeline();
@@ -255,7 +258,7 @@ final class SimulatedNode implements DurabilityListener {
         return isAny;
     }
 
-    /** Lets the pipeline catch up, which otherwise runs by chance. */
+    /** Drains the pipeline, which otherwise runs at random. */
     void drainPipeline() {
         while (store.pollPipeline()) {
             store.pollWriter();

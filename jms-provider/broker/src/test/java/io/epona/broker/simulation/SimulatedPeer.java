@@ -18,7 +18,7 @@ final class SimulatedPeer implements Peer {
     private PeerHandler handler;
     private boolean isClosed;
 
-    /** Is given each frame as the broker writes it. */
+    /** Receives each frame as the broker writes it. */
     interface FrameSink {
         void onFrame(SimulatedPeer socket, byte[] frame);
     }
@@ -36,7 +36,9 @@ final class SimulatedPeer implements Peer {
         toBroker.add(frame);
     }
 
-    /** Hands the broker the next frame, and overwrites it afterwards as a socket's buffer would be; whether there was one. */
+    /**
+     * Passes the next frame to the broker, then overwrites it as a socket buffer would. Returns whether there was one.
+     */
     boolean carry() {
         byte[] frame = isClosed ? null : toBroker.poll();
         if (frame == null) {
@@ -54,7 +56,7 @@ final class SimulatedPeer implements Peer {
         return isClosed;
     }
 
-    /** It breaks: the broker notices, and what is under way is lost. */
+    /** Breaks the connection: the broker notices, and frames in transit are lost. */
     void breakOff() {
         if (!isClosed) {
             isClosed = true;
@@ -99,10 +101,10 @@ final class SimulatedPeer implements Peer {
 
     @Override
     public void admit() {
-        // Frames of any length come in.
+        // Frames of any length are accepted.
     }
 
-    /** No client is silent. */
+    /** Simulated clients never time out. */
     @Override
     public long lastReadNs() {
         return loop.nowNs();

@@ -59,7 +59,8 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 .withHeapBudget(1024L * MIB);
         JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
                 .level(level == Durability.OS ? DurabilityLevel.OS : DurabilityLevel.FSYNC)
-                // Only with the longest does compaction drop an unreferenced segment at once, as it does by default.
+                // Only with the largest size does compaction drop an unreferenced segment at once, as it does by
+                // default.
                 .segmentLength(oneOf(random, 64 * KIB, 64 * KIB, 128 * KIB, 256 * KIB, 256 * KIB))
                 .writeBufferLength(oneOf(random, 4 * KIB, 4 * KIB, 64 * KIB))
                 .hotTailLength(oneOf(random, 0, 0, 16 * KIB, 256 * KIB))

@@ -20,16 +20,16 @@ import java.util.stream.IntStream;
 
 /** A simulated broker with its clients, and the faults that befall them. Clients hide a crash as the real one does. */
 final class Simulation implements FaultDriver {
-    /** Enough of the loop's time for what the broker does a few milliseconds later. */
+    /** Enough loop time for work that the broker defers by a few milliseconds. */
     private static final long SETTLE_MS = 25;
 
-    /** The broker looks at its wall clock every second. */
+    /** The broker checks its wall clock every second. */
     static final long CLOCK_CHECK_MS = 1_100;
 
     /** The bound in durability.md, with the allowance for many destinations. */
     private static final int SPARE_SEGMENTS = 12;
 
-    /** What the records of the largest fan-out take. */
+    /** Size of the records of the largest fan-out. */
     private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
 
     private static final long HOLDER_CHECK_MS = 20;
@@ -64,7 +64,7 @@ final class Simulation implements FaultDriver {
         return clients.get(client);
     }
 
-    /** The administrator's. */
+    /** The administrator's application. */
     WireApplication admin() {
         return clients.get(ADMIN);
     }
@@ -80,7 +80,10 @@ final class Simulation implements FaultDriver {
         clients.forEach(client -> client.consumers.values().removeIf(isGone));
     }
 
-    /** A subscription that is not durable ends with its last open consumer, and takes along what closed ones hold. */
+    /**
+     * A non-durable subscription ends with its last open consumer, which also discards the messages held by closed
+     * ones.
+     */
     void forgetEndedSubscriptions() {
         List<WireConsumer> open = clients.stream()
                 .flatMap(client -> client.consumers.values().stream())
@@ -197,7 +200,9 @@ final class Simulation implements FaultDriver {
         awaitRecovery();
     }
 
-    /** Lets the grace period pass, and what the broker has put off on its wall clock while it waited for former consumers. */
+    /**
+     * Waits out the grace period and the wall-clock work that the broker deferred while waiting for former consumers.
+     */
     private void awaitRecovery() {
         broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
         broker.setClock(broker.nowMs() + HOLDER_CHECK_MS);
@@ -213,7 +218,7 @@ final class Simulation implements FaultDriver {
     @Override
     public boolean disarmCrash() {
         if (broker.isArmed()) {
-            // Right behind the answer, or during what the broker does by itself afterwards.
+            // Right after the response, or during the broker's subsequent background work.
             repeating(() -> {
                 if (broker.isArmed() && broker.random().nextBoolean()) {
                     throw new SimulatedCrash();
@@ -241,7 +246,7 @@ final class Simulation implements FaultDriver {
                 broker.await(() -> application.wire.disconnection() != null, "disconnection for a wrong checksum");
             }
             default -> {
-                // The broker notices only when the client is back.
+                // The broker notices only when the client reconnects.
             }
         }
         resume(List.of(application), List.of());

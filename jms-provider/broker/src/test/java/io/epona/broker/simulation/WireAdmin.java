@@ -47,7 +47,7 @@ final class WireAdmin implements AdminDriver {
     private final WireConnection wire;
     private int replayCount;
 
-    /** Where a sweep goes on, and how many messages its next request may take. */
+    /** Where a sweep continues, and the message limit of its next request. */
     private record Cursor(short priority, long lastMessage, long afterMessage, int limit) {}
 
     private interface SweepRequest {
@@ -185,7 +185,7 @@ final class WireAdmin implements AdminDriver {
                         .limit());
     }
 
-    /** One request of a replay: 0 begins it. */
+    /** One request of a replay; 0 starts it. */
     private interface ReplayRequest {
         WireConnection.Frame ask(long replay, long afterMessage, boolean forgetsName);
     }
@@ -263,7 +263,7 @@ final class WireAdmin implements AdminDriver {
                 .limit());
     }
 
-    /** @param page encodes the request for the rows behind one, which is null at first */
+    /** @param page encodes the request for the rows after a given row, which is null at first */
     private List<Row> list(Function<Row, WireConnection.Request> page) {
         List<Row> all = new ArrayList<>();
         boolean isComplete = false;
@@ -336,7 +336,7 @@ final class WireAdmin implements AdminDriver {
         return answer.count() == 1;
     }
 
-    /** The broker names its reports when it is asked for one that it does not have, so a new one is read, too. */
+    /** The broker lists its reports when asked for an unknown one, so new reports are covered too. */
     @Override
     public void readReports(Address destination, Message message) {
         String uri = (destination.isTopic() ? "topic://" : "queue://") + destination.name();

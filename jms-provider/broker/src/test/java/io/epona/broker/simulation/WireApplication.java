@@ -31,7 +31,7 @@ final class WireApplication {
     final WireConnection wire;
     final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();
     final Set<Address> temporaries = new LinkedHashSet<>();
-    /** What the browser that is at work has got. */
+    /** Messages received by the active browser. */
     final List<Delivery> browsed = new ArrayList<>();
 
     private final List<WireSession> sessions = new ArrayList<>();
@@ -150,7 +150,7 @@ final class WireApplication {
         }
     }
 
-    /** The second half: repeats its open transactions. */
+    /** The second half of resuming: replays open transactions. */
     void finishResume() {
         sessions.forEach(WireSession::replay);
         wire.write(new ResumeCompleteEncoder()
@@ -168,7 +168,7 @@ final class WireApplication {
                 .accepted();
     }
 
-    /** Says goodbye, with or without closing its sessions first. */
+    /** Disconnects gracefully, with or without closing its sessions first. */
     void close(boolean closesSessions) {
         if (closesSessions) {
             sessions.forEach(WireSession::close);

@@ -37,7 +37,7 @@ final class WireConnection {
     private final Predicate<Frame> listener;
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final Queue<Frame> handshake = new ArrayDeque<>();
-    /** All of them begin with the number of their request. */
+    /** Every response starts with the id of its request. */
     private final Map<Long, Frame> responses = new HashMap<>();
 
     private SimulatedPeer socket;
@@ -48,7 +48,7 @@ final class WireConnection {
 
     /** A frame from the broker. */
     record Frame(NioBuffer buffer, MessageHeaderDecoder header, int template) {
-        /** Why a request was rejected; null if this is no such response. */
+        /** The reason for a rejection, or null if this frame is not one. */
         String error() {
             if (template != ResponseDecoder.TEMPLATE_ID) {
                 return null;
@@ -74,7 +74,7 @@ final class WireConnection {
         int encode(long request);
     }
 
-    /** @param listener is offered each frame first, and says whether it has dealt with it */
+    /** @param listener sees each frame first, and returns whether it has handled it */
     WireConnection(SimulatedNode broker, Coverage coverage, long id, String clientId, Predicate<Frame> listener) {
         this.broker = broker;
         this.coverage = coverage;
@@ -83,7 +83,7 @@ final class WireConnection {
         this.listener = listener;
     }
 
-    /** Opens a socket; whether the broker has been restarted since the last one. */
+    /** Opens a socket; returns whether the broker has restarted since the last one. */
     boolean connect() {
         boolean isResumed = socket != null;
         socket = broker.connect(this::onFrame);
@@ -165,7 +165,7 @@ final class WireConnection {
                 disconnection = disconnect.code() + " " + disconnect.reason();
             }
             case HeartbeatDecoder.TEMPLATE_ID -> {
-                // It says only that the broker is there.
+                // A heartbeat needs no handling.
             }
             default -> responses.put(Integer.toUnsignedLong(content.getInt(Protocol.HEADER_LENGTH)), frame);
         }
@@ -181,7 +181,7 @@ final class WireConnection {
         socket.write(WireMessages.bytes(buffer, length));
     }
 
-    /** Sends a request without waiting; its number. */
+    /** Sends a request without waiting and returns its id. */
     long post(Request request) {
         write(request.encode(++lastRequest));
         return lastRequest;
@@ -203,7 +203,7 @@ final class WireConnection {
         }
     }
 
-    /** Why the broker has ended the present socket; null if it has not. */
+    /** Why the broker closed the current socket; null if it has not. */
     String disconnection() {
         return disconnection;
     }
@@ -212,7 +212,7 @@ final class WireConnection {
         socket.breakOff();
     }
 
-    /** As reports show it. */
+    /** The name shown in reports. */
     String name() {
         return "%016x%016x".formatted(id, id);
     }

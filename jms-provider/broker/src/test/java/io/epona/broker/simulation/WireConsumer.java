@@ -38,7 +38,7 @@ final class WireConsumer {
                 || destination.isTopic() && !spec.kind().isDurable();
     }
 
-    /** Whether both take from the same subscription that is not durable. */
+    /** Whether both consume from the same non-durable subscription. */
     boolean sharesSubscriptionWith(WireConsumer other) {
         return spec.id() == other.spec.id()
                 || spec.kind() == ConsumerSpec.Kind.SHARED
@@ -100,7 +100,7 @@ final class WireConsumer {
         return fromMs <= ConsumerSpec.START ? fromMs : TimeUnit.MILLISECONDS.toMicros(fromMs) - 1;
     }
 
-    /** Closes it at the broker, which keeps what it still holds for its session. */
+    /** Closes the consumer. The broker keeps its unacknowledged deliveries for the session. */
     void close(WireConnection wire) {
         isClosed = true;
         wire.ask(request -> new CloseConsumerEncoder()

@@ -41,7 +41,7 @@ import java.util.TreeSet;
 
 /** A session on the wire: its sequences, credit, and open transaction or branch, which it sends again when it is resumed. */
 final class WireSession {
-    /** The broker holds a send back for so much of its loop's time. */
+    /** Loop time for which the broker may block a send. */
     private static final int SEND_TIMEOUT_MS = 300;
 
     private static final int FORMAT_ID = 7;
@@ -63,7 +63,7 @@ final class WireSession {
     private int branchCount;
     private boolean isInBranch;
 
-    /** @param isChecked whether the broker is to ask about its branches */
+    /** @param isChecked whether the session's branches are checked transactions */
     WireSession(WireConnection wire, SessionId id, long producerId, boolean isChecked) {
         this.wire = wire;
         this.id = id;
@@ -108,7 +108,7 @@ final class WireSession {
                 .accepted();
     }
 
-    /** Takes in a confirmation, rejection or credit, all of which begin with the number of their session. */
+    /** Handles a confirmation, rejection or credit frame, each of which starts with the session id. */
     void onFrame(WireConnection.Frame frame) {
         NioBuffer buffer = frame.buffer();
         switch (frame.template()) {
@@ -156,7 +156,7 @@ final class WireSession {
         write(message, isTransacted, sequence, checksum);
     }
 
-    /** Sends a message of which a bit has changed on the way. It is never sent again, so it must never appear. */
+    /** Sends a message with a bit flipped in transit. It is never resent, so it must never appear. */
     void sendDamaged(Random random) {
         byte[] message = WireMessages.encode(new Message(
                 "damaged", Address.queue("damaged"), true, 0, 0, 0, Labels.NONE, new Body(0, random.nextInt(100))));
@@ -298,7 +298,7 @@ final class WireSession {
         }
     }
 
-    /** Hands the session's work over to its branch. If that fails, completing the branch tells. */
+    /** Ends the session's association with its branch. A failure surfaces when the branch is completed. */
     void endBranch(List<Delivery> consumed, BranchEnd end) {
         ensureBranch();
         wire.ask(request -> {

@@ -105,7 +105,7 @@ class CheckpointContentTest {
     }
 
     @Test
-    void shouldKeepAllThatIsKnownOfMessagesThatOutliveTheBroker() throws Exception {
+    void shouldKeepAllStateOfPersistentMessages() throws Exception {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         MessageQueue queue = new MessageQueue(3, "orders", true, work -> {});
@@ -150,7 +150,7 @@ class CheckpointContentTest {
     }
 
     @Test
-    void shouldKeepSequencesAndRefusals() throws Exception {
+    void shouldKeepSequencesAndRejections() throws Exception {
         Producers producers = new Producers();
         producers.advance(1, 10, 800);
         producers.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
@@ -168,7 +168,7 @@ class CheckpointContentTest {
     }
 
     @Test
-    void shouldSayOnceWhatWasRefusedWithoutAWordInTheJournal() throws Exception {
+    void shouldWriteRejectionsMissingFromTheJournalOnce() throws Exception {
         Producers producers = new Producers();
         producers.refuse(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
         producers.refuse(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
@@ -190,7 +190,7 @@ class CheckpointContentTest {
     }
 
     @Test
-    void shouldSayAgainOnlyWhatTheJournalSaysBeforeAPosition() throws Exception {
+    void shouldRewriteOnlyStateRecordedBeforeAPosition() throws Exception {
         Producers producers = new Producers();
         producers.advance(1, 10, 800);
         producers.advance(2, 20, 1_600);

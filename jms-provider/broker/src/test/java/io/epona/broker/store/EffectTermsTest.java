@@ -18,12 +18,12 @@ class EffectTermsTest {
 
     @BeforeEach
     void open() {
-        // It is never flushed, so nobody is told.
+        // The journal is never flushed, so it needs no listener.
         effects.open(new VolatileJournal(null));
     }
 
     @Test
-    void shouldNeedTheUsualLevelAfterSomethingWasThrown() {
+    void shouldRestoreTheDefaultLevelAfterAnException() {
         assertThrows(
                 IllegalStateException.class,
                 () -> effects.need(Durability.MEMORY).run(() -> {
@@ -40,7 +40,7 @@ class EffectTermsTest {
     }
 
     @Test
-    void shouldKeepTheOuterTermsWhenInnerOnesEnd() {
+    void shouldRestoreTheOuterSettingsWhenInnerOnesEnd() {
         try (EffectTerms outer = effects.patient(true)) {
             effects.need(Durability.OS).run(() -> effects.producerForgotten(1));
             assertFalse(effects.isAnyUrgent());

@@ -94,7 +94,7 @@ class EffectsFormatTest {
     }
 
     @Test
-    void shouldNeitherFallNorExceedTheSupportedVersion() throws Exception {
+    void shouldNeitherDowngradeNorExceedTheSupportedVersion() throws Exception {
         write(() -> {
             format.activate(BASELINE, effects);
             assertFalse(format.allows(BASELINE + 1));
@@ -115,7 +115,7 @@ class EffectsFormatTest {
     }
 
     @Test
-    void shouldActivateOnceWhenASingleBrokerStarts() throws Exception {
+    void shouldActivateOnceWhenAStandaloneBrokerStarts() throws Exception {
         write(() -> effects.numbersGiven(1, 1));
 
         start().close();
@@ -126,7 +126,7 @@ class EffectsFormatTest {
     }
 
     @Test
-    void shouldRefuseALogOfANewerVersionAndLeaveItAsItIs() throws Exception {
+    void shouldRejectALogOfANewerVersionWithoutModifyingIt() throws Exception {
         try (SegmentJournal journal = open(view -> {})) {
             writeNewer(new JournalSink(journal));
             journal.flush(DurabilityLevel.FSYNC);
@@ -138,7 +138,7 @@ class EffectsFormatTest {
     }
 
     @Test
-    void shouldRefuseACheckpointOfANewerVersion() throws Exception {
+    void shouldRejectACheckpointOfANewerVersion() throws Exception {
         write(() -> effects.numbersGiven(1, 1));
         try (SegmentJournal journal = open(view -> {})) {
             CheckpointWriter checkpoint = journal.beginCheckpoint();

@@ -41,7 +41,7 @@ class BranchOutcomesTest {
     }
 
     @Test
-    void shouldForgetTheOldestBeyondTheLimit() {
+    void shouldEvictTheOldestBeyondTheLimit() {
         for (int i = 1; i <= LIMIT; i++) {
             put(i, i);
         }
@@ -54,7 +54,7 @@ class BranchOutcomesTest {
     }
 
     @Test
-    void shouldForgetWhatIsOld() {
+    void shouldExpireOldOutcomes() {
         put(1, 1);
         put(2, RETENTION_MS);
         assertNotNull(outcomes.find(xid(1)));
@@ -65,7 +65,7 @@ class BranchOutcomesTest {
     }
 
     @Test
-    void shouldKeepWhatAnOperatorDecidedUntilItIsRemoved() {
+    void shouldKeepHeuristicOutcomesUntilRemoved() {
         outcomes.put(xid(1), BranchOutcome.HEURISTICALLY_COMMITTED, 1, 1);
         for (int i = 2; i <= 2 + LIMIT; i++) {
             put(i, i * RETENTION_MS);
@@ -79,7 +79,7 @@ class BranchOutcomesTest {
     }
 
     @Test
-    void shouldForgetTheOldestThoughTheJournalSpeaksOfThemLast() {
+    void shouldEvictTheOldestEvenIfJournaledLast() {
         BranchOutcomes recovered = new BranchOutcomes(LIMIT, RETENTION_MS);
         for (int i = 2 * LIMIT; i > 0; i--) {
             recovered.put(xid(i), BranchOutcome.COMMITTED, i, 100 - i);
@@ -93,7 +93,7 @@ class BranchOutcomesTest {
     }
 
     @Test
-    void shouldSayAgainWhatTheJournalSaysBeforeAPosition() {
+    void shouldRewriteOutcomesRecordedBeforeAPosition() {
         for (int i = 1; i <= LIMIT; i++) {
             put(i, i);
         }

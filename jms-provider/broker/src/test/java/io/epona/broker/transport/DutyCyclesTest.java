@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class DutyCyclesTest {
-    /** So many cycles follow each other if nobody comes. */
+    /** Maximum number of consecutive cycles if no client arrives. */
     private static final int LIMIT = 10_000;
 
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -41,7 +41,7 @@ class DutyCyclesTest {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** Each cycle has work for another one, until a client that comes after the first has been seen. */
+    /** Each cycle schedules another, until a client that arrives after the first cycle has been served. */
     private void end() {
         count++;
         if (client == null) {
@@ -59,7 +59,7 @@ class DutyCyclesTest {
     }
 
     @Test
-    void shouldServeSocketsBetweenCyclesThatFollowEachOther() throws Exception {
+    void shouldServeSocketsBetweenConsecutiveCycles() throws Exception {
         address = (InetSocketAddress) new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)

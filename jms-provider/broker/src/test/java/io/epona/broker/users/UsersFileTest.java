@@ -35,7 +35,7 @@ class UsersFileTest {
 
     @Test
     void shouldReadTheFileAsEditorsSaveIt() throws IOException {
-        // The first line of one that was written by hand is a user.
+        // In a handwritten file the first line is a user.
         List<String> lines = Files.readAllLines(file);
         String text = "\uFEFF" + String.join("\r\n", lines.subList(1, lines.size())) + "\r\n  # a remark\r\n";
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
@@ -47,7 +47,7 @@ class UsersFileTest {
     }
 
     @Test
-    void shouldNameTheLineThatAnOldCodePageHasWritten() throws IOException {
+    void shouldReportTheLineInALegacyEncoding() throws IOException {
         Files.writeString(file, Files.readString(file), StandardCharsets.ISO_8859_1);
 
         IOException e = assertThrows(IOException.class, () -> UsersFile.read(file));
