@@ -1,6 +1,6 @@
 package io.epona.perf.cli;
 
-/** A command cannot do what it was asked; the message is for its user, and nothing more needs to be said. */
+/** A command failure with an exit code. The message is printed for the user, without a stack trace. */
 final class CommandException extends Exception {
     private static final long serialVersionUID = 1L;
 

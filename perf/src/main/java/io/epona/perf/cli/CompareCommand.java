@@ -15,24 +15,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Puts results beside each other. */
+/** The {@code compare} command: shows several results side by side. */
 @Command(
         name = "compare",
         sortOptions = false,
-        description = "Puts results beside each other: each figure with its ratio to that of the first result, and a"
-                + " page with plots.")
+        description = "Compares results side by side: prints each figure with its ratio to the first result, and writes"
+                + " an HTML page with plots.")
 final class CompareCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", arity = "2..*", description = "Results of runs; the first is the baseline.")
+    @Parameters(paramLabel = "FILE", arity = "2..*", description = "Result files; the first is the baseline.")
     private List<Path> files;
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
             defaultValue = "perf-compare.html",
-            description = "Where the page goes, a single file (default: ${DEFAULT-VALUE}).")
+            description = "Output file for the self-contained HTML page (default: ${DEFAULT-VALUE}).")
     private Path html;
 
     @Override

@@ -6,10 +6,10 @@ final class ExitCode {
     static final int FAILED = 1;
     static final int USAGE = 2;
 
-    /** Something was lost, doubled, reordered or damaged, or a producer or consumer failed. */
+    /** A message was lost, duplicated, reordered or corrupted, or a producer or consumer failed. */
     static final int NOT_VERIFIED = 3;
 
-    /** The schedule was not kept. */
+    /** The run did not reach its target rate. */
     static final int MISSED_RATE = 4;
 
     private ExitCode() {}

@@ -12,18 +12,18 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Where figures go that are no rates and latencies of a run. */
+/** Output options of the commands that report named figures instead of a run result. */
 final class FigureOptions {
-    @Option(names = "--json", paramLabel = "FILE", description = "Where the figures go, too.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures to this JSON file.")
     private Path json;
 
     /**
-     * Prints figures and, if that is wanted, writes them to a file.
+     * Prints the figures and, with {@code --json}, writes them to a file.
      *
-     * @param format of the file
-     * @param figures by names that end with their unit
-     * @param provider what was measured
-     * @param data where its files were
+     * @param format format identifier of the file
+     * @param figures values by name; each name includes its unit
+     * @param provider description of the measured provider
+     * @param data the broker's data directory
      */
     void tell(String format, CommandSpec spec, Map<String, Object> figures, Map<String, Object> provider, Path data)
             throws IOException {

@@ -15,14 +15,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Finds the highest rate that a provider keeps within a bound. */
+/** The {@code find-max} command: finds the highest rate that a provider sustains within a latency bound. */
 @Command(
         name = "find-max",
         sortOptions = false,
         description =
-                "Finds the highest rate at which the p99 of the latencies stays within a bound: doubles the rate of"
-                        + " --rate until it does not, then halves the interval. Each rate is a run of its own; --warmup and"
-                        + " --duration are of each.")
+                "Finds the highest rate at which p99 latency stays within a bound. Starts at --rate, doubles it"
+                        + " until the bound is exceeded, then bisects. Each rate is a separate run; --warmup and"
+                        + " --duration apply to each run.")
 final class FindMaxCommand implements Callable<Integer> {
     private static final double NS_PER_MS = 1e6;
     private static final double DEFAULT_START = 1_000;
@@ -40,17 +40,17 @@ final class FindMaxCommand implements Callable<Integer> {
             names = "--p99",
             paramLabel = "MS",
             required = true,
-            description = "The bound of the p99, in milliseconds: from end to end, or of sends with --backlog.")
+            description = "Bound on p99 latency in milliseconds: end-to-end, or send latency with --backlog.")
     private double boundMs;
 
     @Option(
             names = "--precision",
             paramLabel = "SHARE",
             defaultValue = "0.05",
-            description = "How near the found rate is to one that is too high (default: ${DEFAULT-VALUE}).")
+            description = "Relative precision at which the search stops (default: ${DEFAULT-VALUE}).")
     private double precision;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Where the result of the best run goes.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Write the result of the best run to this file.")
     private Path json;
 
     @Override

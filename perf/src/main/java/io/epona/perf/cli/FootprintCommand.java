@@ -26,18 +26,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures what a broker costs that does nothing. */
+/** The {@code footprint} command: measures the startup time and resource usage of an idle broker. */
 @Command(
         name = "footprint",
         sortOptions = false,
         description =
-                "Starts an empty broker for the second time and measures the time until a client has connected, then the"
-                        + " CPU and memory it uses while idle; with --queues also the heap that an idle queue takes, with"
-                        + " --groups what a message group takes of which something is in flight.")
+                "Measures an empty broker's time from start to first connection (on a second, warm start), then its"
+                        + " idle CPU and memory. With --queues, also measures heap per idle queue; with"
+                        + " --groups, heap per message group that has a message in flight.")
 final class FootprintCommand implements Callable<Integer> {
     private static final long RECEIVE_MS = 30_000;
     private static final double MEBI = 1 << 20;
-    /** How many messages a transaction sends. */
+    /** Messages per transaction. */
     private static final int BATCH = 1_000;
 
     @Spec
@@ -63,13 +63,13 @@ final class FootprintCommand implements Callable<Integer> {
     @Option(
             names = "--queues",
             defaultValue = "0",
-            description = "Queues that are made, used once and left idle (default: ${DEFAULT-VALUE}).")
+            description = "Number of queues to create, use once and leave idle (default: ${DEFAULT-VALUE}).")
     private int queues;
 
     @Option(
             names = "--groups",
             defaultValue = "0",
-            description = "Message groups of which a consumer has one message each that it has not acknowledged"
+            description = "Number of message groups, each with one unacknowledged message"
                     + " (default: ${DEFAULT-VALUE}).")
     private int groups;
 
@@ -80,12 +80,12 @@ final class FootprintCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> figures = new LinkedHashMap<>();
         Map<String, Object> provider;
-        // The first one: until this process knows its client, and the disk's cache what is read.
+        // The first start only loads the client classes and warms the page cache.
         target.open().close();
         try (Target opened = target.open()) {
             BrokerProcess broker = opened.broker()
                     .orElseThrow(() -> new CommandException(
-                            ExitCode.USAGE, "only a broker that is started for it can be measured", null));
+                            ExitCode.USAGE, "footprint requires a broker started by the harness", null));
             provider = opened.describe();
             figures.put("start, ms", broker.readyMs());
             pause(settleS);
@@ -107,14 +107,14 @@ final class FootprintCommand implements Callable<Integer> {
 
     private double heapPerQueue(Target opened, long pid) throws JMSException, ProviderException, IOException {
         Connector connector = opened.connector(false);
-        // What the first use of a class or a pool takes is not the queues'.
+        // Exclude one-time costs, such as class loading and pools, from the measurement.
         use(connector, "perf_first", 1);
         long before = HeapUse.liveBytes(pid);
         use(connector, "perf_idle", queues);
         return (double) (HeapUse.liveBytes(pid) - before) / queues;
     }
 
-    /** With the group's message, whose content is in the journal. */
+    /** Includes the heap for the group's one message, whose content is in the journal. */
     private double heapPerGroup(Target opened, long pid) throws JMSException, ProviderException, IOException {
         Connector connector = opened.connector(false);
         use(connector, "perf_first", 1);

@@ -19,11 +19,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures what the machine can do at best. */
+/** The {@code limits} command: measures the machine's hardware limits. */
 @Command(
         name = "limits",
         sortOptions = false,
-        description = "Measures what no broker on this machine can beat: syncing the disk, writing it, and a round trip"
+        description = "Measures the hardware limits of this machine: fsync latency, write throughput, and"
+                + " round-trip time"
                 + " over loopback TCP and over pipes.")
 final class LimitsCommand implements Callable<Integer> {
     private static final int MS_PER_S = 1000;
@@ -36,14 +37,14 @@ final class LimitsCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "The directory whose disk is measured (default: the temporary directory).")
+            description = "A directory on the disk to measure (default: the temporary directory).")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
             names = "--duration",
             paramLabel = "S",
             defaultValue = "5",
-            description = "Seconds for each of the measurements (default: ${DEFAULT-VALUE}).")
+            description = "Seconds per measurement (default: ${DEFAULT-VALUE}).")
     private double durationS;
 
     @Option(
@@ -51,11 +52,11 @@ final class LimitsCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description =
-                    "Syncs and round trips a second, as in an open loop: a machine that idles in between is slower;"
-                            + " 0: one after the other (default: ${DEFAULT-VALUE}).")
+                    "Fsyncs and round trips per second, as in an open loop (idle time between them adds latency);"
+                            + " 0: back to back (default: ${DEFAULT-VALUE}).")
     private double ratePerS;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Where the figures go, too.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures to this JSON file.")
     private Path json;
 
     @Override

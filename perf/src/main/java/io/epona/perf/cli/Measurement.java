@@ -24,12 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Runs a workload against a target and puts together all that there is to say of it. */
+/** Runs a workload against a target and assembles the complete {@link RunResult}. */
 final class Measurement {
     private static final long DISK_PROBE_MS = 500;
     private static final int DISK_PROBE_LENGTH = 1024;
 
-    /** Longer than a broker of Epona keeps what a lost client holds, unless it is told otherwise. */
+    /** Longer than Epona's default time for keeping the unacknowledged messages of a disconnected client. */
     private static final int CUT_S = 7;
 
     private final Target target;
@@ -38,8 +38,8 @@ final class Measurement {
     private final Map<String, Object> machine;
 
     /**
-     * @param isXa whether its workloads are
-     * @param data where the broker's files are
+     * @param isXa whether the workloads use XA
+     * @param data the broker's data directory
      * @param arguments the command line
      */
     Measurement(Target target, boolean isXa, Path data, List<String> arguments) throws ProviderException, IOException {
@@ -47,14 +47,14 @@ final class Measurement {
         connector = target.connector(isXa);
         this.arguments = arguments;
         machine = new LinkedHashMap<>(Machine.describe(data));
-        // In the same minute and on the same disk: a durable send cannot be quicker than this.
+        // Measure fsync now and on the same disk: it is the lower bound for a durable send.
         machine.put(
                 "fdatasync",
                 LatencySummary.of(new Limits(data, DISK_PROBE_MS).sync(DISK_PROBE_LENGTH))
                         .shortMap());
     }
 
-    /** Runs it. Not for several threads. */
+    /** Runs the workload. Not thread-safe. */
     RunResult run(Workload workload, String label, List<Watcher> watchers)
             throws ProviderException, IOException, JMSException, InterruptedException {
         String startedAt = RunClock.timestamp();
@@ -93,7 +93,7 @@ final class Measurement {
         }
     }
 
-    /** What the broker uses while it is measured. */
+    /** Samples the broker's CPU and memory usage during the measurement. */
     private final class BrokerUsage implements Watcher {
         private ProcessUsage first;
         private ProcessUsage last;
@@ -105,7 +105,7 @@ final class Measurement {
                     last = target.broker().get().usage();
                     first = first == null || tick.stage() == Stage.WARM_UP ? last : first;
                 } catch (IOException e) {
-                    // It has ended, which its clients notice and the verification tells.
+                    // The broker has exited. Its clients fail, and the verification reports that.
                     last = null;
                     first = null;
                 }

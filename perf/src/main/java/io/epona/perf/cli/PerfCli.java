@@ -9,7 +9,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The harness's program: its commands are described by {@code epona perf --help}. */
+/** Entry point of the benchmark harness. {@code epona perf --help} describes its commands. */
 @Command(
         name = "perf",
         description = "Measures the latency and throughput of JMS providers, and verifies what they deliver.",
@@ -41,7 +41,7 @@ public final class PerfCli implements Runnable {
 
     private PerfCli() {}
 
-    /** Runs a command and ends the process with its code. */
+    /** Runs a command and exits with its exit code. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }
@@ -68,11 +68,11 @@ public final class PerfCli implements Runnable {
                 });
     }
 
-    /** Without a command there is nothing to do. */
+    /** Rejects a command line without a subcommand. */
     @Override
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "which command? one of " + String.join(", ", spec.subcommands().keySet()));
+                "missing command: expected one of " + String.join(", ", spec.subcommands().keySet()));
     }
 }

@@ -8,17 +8,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Lists the providers that the harness knows. */
+/** The {@code providers} command: lists the built-in provider presets. */
 @Command(
         name = "providers",
         sortOptions = false,
-        description = "Lists the providers that the harness knows; with --fetch gets their jars, so that runs need no"
+        description = "Lists the built-in providers. With --fetch, downloads their jars so that later runs need no"
                 + " network.")
 final class ProvidersCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--fetch", description = "Has Maven copy the jars of all of them.")
+    @Option(names = "--fetch", description = "Download the jars of all providers with Maven.")
     private boolean isFetch;
 
     @Override

@@ -1,8 +1,8 @@
 package io.epona.perf.cli;
 
-/** Finds the highest rate that is good, supposing that what is too high for one rate is so for every higher one. */
+/** Finds the highest passing rate by doubling, then bisecting. Assumes that if a rate fails, all higher rates fail. */
 final class RateSearch {
-    /** Below this share of the first rate there is nothing to be found. */
+    /** The search stops below this fraction of the first rate. */
     private static final double LOWEST_SHARE = 0.01;
 
     private static final double HIGHEST = 5e7;
@@ -13,7 +13,7 @@ final class RateSearch {
     private double bad = Double.POSITIVE_INFINITY;
     private double next;
 
-    /** @param precision how near good and bad must be in the end, as a share of the good one */
+    /** @param precision final gap between the passing and the failing rate, as a fraction of the passing rate */
     RateSearch(double first, double precision) {
         this.precision = precision;
         next = first;
@@ -28,7 +28,7 @@ final class RateSearch {
         return next;
     }
 
-    /** Says whether the last {@link #next} was good. */
+    /** Records whether the last {@link #next} rate passed. */
     void report(boolean isGood) {
         if (isGood) {
             good = next;
@@ -42,7 +42,7 @@ final class RateSearch {
         }
     }
 
-    /** The highest rate that was good; 0: none was. */
+    /** The highest passing rate, or 0 if none passed. */
     double highest() {
         return good;
     }

@@ -25,14 +25,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures how quickly messages of the past come again, and what others feel of that. */
+/** The {@code replay} command: measures replay throughput and its effect on the latency of live traffic. */
 @Command(
         name = "replay",
         sortOptions = false,
         description =
-                "Fills a topic of a broker of Epona that is started for it and retains messages. Then a"
-                        + " subscriber receives all of the topic's past, again and again, while nobody else is at work. Then durable"
-                        + " messages are measured at a fixed rate on a queue, first alone, then while a subscriber does the same.")
+                "Starts an Epona broker and fills a topic with retained messages. Measures how fast a"
+                        + " subscriber replays the whole history, repeatedly, on an otherwise idle broker. Then"
+                        + " measures durable"
+                        + " messages at a fixed rate on a queue, first alone, then during such a replay.")
 final class ReplayCommand implements Callable<Integer> {
     private static final String TOPIC = "perf_past";
     private static final double NS_PER_MS = 1e6;
@@ -52,40 +53,40 @@ final class ReplayCommand implements Callable<Integer> {
     @Option(
             names = "--messages",
             defaultValue = "1000000",
-            description = "Messages of the topic (default: ${DEFAULT-VALUE}).")
+            description = "Number of messages in the topic (default: ${DEFAULT-VALUE}).")
     private long messages;
 
     @Option(
             names = "--size",
             defaultValue = "1024",
-            description = "Length of their bodies (default: ${DEFAULT-VALUE}).")
+            description = "Body size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
             names = "--rate",
             defaultValue = "1000",
-            description = "Messages a second on the queue (default: ${DEFAULT-VALUE}).")
+            description = "Messages per second on the queue (default: ${DEFAULT-VALUE}).")
     private double rate;
 
     @Option(
             names = "--warmup",
             paramLabel = "S",
             defaultValue = "15",
-            description = "Seconds before each measurement (default: ${DEFAULT-VALUE}).")
+            description = "Warm-up seconds before each measurement (default: ${DEFAULT-VALUE}).")
     private double warmupS;
 
     @Option(
             names = "--duration",
             paramLabel = "S",
             defaultValue = "20",
-            description = "Seconds of each measurement (default: ${DEFAULT-VALUE}).")
+            description = "Seconds per measurement (default: ${DEFAULT-VALUE}).")
     private double durationS;
 
     @Override
     public Integer call() throws Exception {
         Map<String, Object> figures = new LinkedHashMap<>();
         try (Target opened = target.open(Map.of("destinations." + TOPIC + ".retentionMs", "86400000"))) {
-            // Or what is replayed would stand in the way of the others on their socket.
+            // On a shared socket, the replay would block the live traffic (head-of-line blocking).
             Connector connector = opened.connector("connectionsPerSocket=1");
             byte[] body = new byte[size];
             Stock.fill(

@@ -18,19 +18,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs one workload against one provider. */
+/** The {@code run} command: runs one workload against one provider. */
 @Command(
         name = "run",
         sortOptions = false,
-        description = "Runs a workload once, verifies that every message arrived once and in order, and tells the rates"
-                + " and latencies.",
+        description = "Runs a workload once, verifies exactly-once and in-order delivery, and reports throughput"
+                + " and latency.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done, and verified",
-            "1:failed; standard error says why",
-            "2:command line not understood",
-            "3:not verified: something was lost, doubled, reordered or damaged, or a client failed",
-            "4:the rate asked for was missed"
+            "0:completed and verified",
+            "1:failed; see standard error",
+            "2:invalid command line",
+            "3:not verified: a message was lost, duplicated, reordered or corrupted, or a client failed",
+            "4:the target rate was missed"
         })
 final class RunCommand implements Callable<Integer> {
     @Spec
@@ -42,18 +42,18 @@ final class RunCommand implements Callable<Integer> {
     @Mixin
     private WorkloadOptions workload;
 
-    @Option(names = "--label", paramLabel = "TEXT", description = "What the run is called (default: the provider).")
+    @Option(names = "--label", paramLabel = "TEXT", description = "Name of the run (default: the provider).")
     private String label;
 
     @Option(
             names = "--json",
             paramLabel = "FILE",
             description =
-                    "Where the result goes; the HdrHistogram log goes beside it, with the ending .hlog (default: a"
+                    "Result file; the HdrHistogram log is written next to it with the extension .hlog (default: a"
                             + " new file in the directory perf-results).")
     private Path json;
 
-    @Option(names = "--quiet", description = "No live line.")
+    @Option(names = "--quiet", description = "Do not print per-second progress.")
     private boolean isQuiet;
 
     @Override

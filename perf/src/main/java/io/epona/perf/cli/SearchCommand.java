@@ -31,13 +31,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures how long a broker takes to find messages. */
+/** The {@code search} command: measures the latency of message searches. */
 @Command(
         name = "search",
         sortOptions = false,
         description =
-                "Fills a queue of a broker of Epona that is started for it, and measures how long its HTTP interface takes"
-                        + " to find messages there: one by its id, and ten by a property that is indexed. Then a consumer"
+                "Starts an Epona broker, fills a queue, and measures how long the HTTP API takes"
+                        + " to find one message by id and ten by an indexed property. Then measures a consumer that"
                         + " selects ten by that property.")
 final class SearchCommand implements Callable<Integer> {
     private static final String PROPERTY = Content.CUSTOMER;
@@ -58,7 +58,7 @@ final class SearchCommand implements Callable<Integer> {
     @Option(
             names = "--messages",
             defaultValue = "10000000",
-            description = "Messages in the queue, without a body (default: ${DEFAULT-VALUE}).")
+            description = "Number of messages in the queue, with empty bodies (default: ${DEFAULT-VALUE}).")
     private long messages;
 
     @Option(
@@ -72,7 +72,7 @@ final class SearchCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "30",
             description =
-                    "Seconds between the last message and the first search, for the index (default: ${DEFAULT-VALUE}).")
+                    "Seconds to wait for indexing before the first search (default: ${DEFAULT-VALUE}).")
     private double settleS;
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -83,7 +83,7 @@ final class SearchCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE,
                     "value not allowed: messages=" + messages + " searches=" + searches
-                            + " allowed=at least ten messages a search",
+                            + " allowed=at least ten messages per search",
                     null);
         }
         int port = FreePort.find(1);
@@ -123,7 +123,7 @@ final class SearchCommand implements Callable<Integer> {
         figures.put(what + " max, ms", histogram.getMaxValue() / NS_PER_MS);
     }
 
-    /** How long consumers take, one after the other, each for the messages of one of the last customers. */
+    /** Times consumers, one at a time, that each select the messages of one of the last customers. */
     private static Histogram consume(Connector connector, long customers) throws Exception {
         Histogram times = new Histogram(3);
         try (Connection connection = connector.connect();
@@ -143,13 +143,13 @@ final class SearchCommand implements Callable<Integer> {
             for (int i = 0; i < PER_CUSTOMER; i++) {
                 if (consumer.receive(TIMEOUT.toMillis()) == null) {
                     throw new CommandException(
-                            ExitCode.NOT_VERIFIED, "too few were received: selector=" + selector + " count=" + i, null);
+                            ExitCode.NOT_VERIFIED, "too few messages received: selector=" + selector + " count=" + i, null);
                 }
             }
         }
     }
 
-    /** Returns how many nanoseconds it took. */
+    /** Returns the duration of the request in nanoseconds. */
     private long find(int port, String key, String value, int expected)
             throws IOException, InterruptedException, CommandException {
         URI uri = URI.create("http://127.0.0.1:" + port + "/api/messages/find?destination=queue://perf_stock&" + key
@@ -161,7 +161,7 @@ final class SearchCommand implements Callable<Integer> {
         if (!answer.body().replace(" ", "").contains("\"total\":" + expected + ",")) {
             throw new CommandException(
                     ExitCode.NOT_VERIFIED,
-                    "another number was found: " + key + "=" + value + " expected=" + expected + " answer="
+                    "unexpected number of search results: " + key + "=" + value + " expected=" + expected + " answer="
                             + answer.body(),
                     null);
         }

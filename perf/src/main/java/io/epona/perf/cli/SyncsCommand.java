@@ -16,14 +16,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Shows what a broker really syncs. */
+/** The {@code syncs} command: counts a broker's fsyncs and related system calls. */
 @Command(
         name = "syncs",
         sortOptions = false,
         description =
-                "Runs a workload while strace counts the broker's system calls that make data durable, and tells how"
-                        + " many there were for a message: a broker that claims durability and syncs nothing shows. The figures"
-                        + " of the run itself mean nothing: strace slows the broker down.")
+                "Runs a workload under strace and reports the broker's write and sync system calls"
+                        + " per message. This exposes a broker that claims durability but never syncs."
+                        + " Throughput and latency"
+                        + " are meaningless in this run, because strace slows the broker down.")
 final class SyncsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -39,7 +40,7 @@ final class SyncsCommand implements Callable<Integer> {
         try (Target opened = target.open()) {
             BrokerProcess broker = opened.broker()
                     .orElseThrow(() -> new CommandException(
-                            ExitCode.USAGE, "only a broker that is started for it can be traced", null));
+                            ExitCode.USAGE, "syncs requires a broker started by the harness", null));
             int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
             LoadOutcome outcome;
             Map<String, Long> calls;

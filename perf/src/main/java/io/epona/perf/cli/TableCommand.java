@@ -16,13 +16,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures the table of the documentation. */
+/** The {@code table} command: measures the benchmark table of the manual. */
 @Command(
         name = "table",
         sortOptions = false,
         description =
-                "Measures the rows of the table in the manual: Epona and its peers in turn, several times, each run"
-                        + " in processes of its own, and prints medians, spreads and ratios.")
+                "Measures the benchmark table of the manual. Runs Epona and its peers alternately, several times, each"
+                        + " in new processes, and prints medians, ranges and ratios.")
 final class TableCommand implements Callable<Integer> {
     private static final int ROUNDS = 5;
     private static final double WARMUP_S = 20;
@@ -33,56 +33,57 @@ final class TableCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--rows", split = ",", description = "Rows, such as 1,2,7-10 (default: all); --list names them.")
+    @Option(names = "--rows", split = ",", description = "Rows, such as 1,2,7-10 (default: all); see --list.")
     private List<String> rows = new ArrayList<>();
 
-    @Option(names = "--list", description = "Names the rows and does nothing else.")
+    @Option(names = "--list", description = "List the rows and exit.")
     private boolean isList;
 
     @Option(
             names = "--peers",
             split = ",",
             defaultValue = "artemis-best,artemis",
-            description = "Whom Epona is compared to; rates of open loops are half of what the first can do (default:"
+            description = "Providers to compare Epona with; open loops run at half of the first one's"
+                    + " maximum rate (default:"
                     + " ${DEFAULT-VALUE}).")
     private List<String> peers;
 
-    @Option(names = "--rounds", description = "Runs of each contender in each row (default: 5, or 1 with --quick).")
+    @Option(names = "--rounds", description = "Runs per provider and row (default: 5, or 1 with --quick).")
     private Integer rounds;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "Seconds that are not measured (default: 20).")
+    @Option(names = "--warmup", paramLabel = "S", description = "Warm-up seconds, not measured (default: 20).")
     private Double warmupS;
 
-    @Option(names = "--duration", paramLabel = "S", description = "Seconds that are (default: 20).")
+    @Option(names = "--duration", paramLabel = "S", description = "Measured seconds (default: 20).")
     private Double durationS;
 
     @Option(
             names = "--turns",
             description =
-                    "Have contenders run at the same time, each for a second while the others stand still, so that all"
-                            + " meet the same machine, though its speed may change. Not for open loops and footprints, which still"
-                            + " run one by one. Needs memory for all.")
+                    "Time-slice the providers: each runs for one second while the others are suspended, so that"
+                            + " changes in machine speed affect all equally. Open-loop and footprint rows still"
+                            + " run sequentially. Needs enough memory for all providers at once.")
     private boolean isInTurns;
 
-    @Option(names = "--quick", description = "One short round, to see whether it works; the figures say nothing.")
+    @Option(names = "--quick", description = "One short round as a smoke test; the figures are meaningless.")
     private boolean isQuick;
 
     @Option(
             names = "--rate",
             paramLabel = "ROW=RATE",
-            description = "Rate of an open loop, instead of half of the peer's maximum; may be repeated.")
+            description = "Rate of an open-loop row, instead of half of the peer's maximum; may be repeated.")
     private Map<String, Double> rates = new LinkedHashMap<>();
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Where brokers keep their files (default: the temporary directory).")
+            description = "Data directory for brokers (default: the temporary directory).")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Where results go (default: a new directory in perf-results).")
+            description = "Output directory (default: a new directory in perf-results).")
     private Path out;
 
     @Override

@@ -25,13 +25,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures how long applications wait when a node dies. */
+/** The {@code takeover} command: measures how long a failover stalls applications. */
 @Command(
         name = "takeover",
         sortOptions = false,
         description =
-                "Starts a cluster, has producers and consumers work, kills the node that serves, and tells how long"
-                        + " they were held up; several times, with the killed node started again in between.")
+                "Measures failover. Starts a cluster, kills the leader under load, and reports how long producers"
+                        + " and consumers stalled. Repeats this several times, restarting the killed node in between.")
 final class TakeOverCommand implements Callable<Integer> {
     private static final int QUEUED_LENGTH = 100;
     private static final int QUEUED_BATCH = 1_000;
@@ -48,21 +48,21 @@ final class TakeOverCommand implements Callable<Integer> {
     @Option(
             names = "--rounds",
             defaultValue = "10",
-            description = "How often a node is killed (default: ${DEFAULT-VALUE}).")
+            description = "Number of failovers (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--kill-after",
             paramLabel = "S",
             defaultValue = "3",
-            description = "Measured seconds before that (default: ${DEFAULT-VALUE}).")
+            description = "Measured seconds before the leader is killed (default: ${DEFAULT-VALUE}).")
     private int killAfterS;
 
     @Option(
             names = "--settle",
             paramLabel = "S",
             defaultValue = "5",
-            description = "Seconds that a killed node has to catch up after its start (default: ${DEFAULT-VALUE}).")
+            description = "Seconds for a restarted node to catch up (default: ${DEFAULT-VALUE}).")
     private int settleS;
 
     @Option(
@@ -70,10 +70,10 @@ final class TakeOverCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description =
-                    "So many messages of 100 bytes lie in another queue all the while (default: ${DEFAULT-VALUE}).")
+                    "Backlog of 100-byte messages kept in another queue throughout (default: ${DEFAULT-VALUE}).")
     private long queued;
 
-    /** What one kill did. */
+    /** The result of one failover. */
     private record Round(double sentPerS, RunResult result) {
         private double longestSendNs() {
             return result.sends().maxNs();
@@ -92,7 +92,7 @@ final class TakeOverCommand implements Callable<Integer> {
             BrokerProcess broker = opened.broker()
                     .filter(started -> started.nodeCount() > 1)
                     .orElseThrow(() -> new CommandException(
-                            ExitCode.USAGE, "only a cluster that is started for it can be measured: --provider", null));
+                            ExitCode.USAGE, "takeover requires a cluster started by the harness: see --provider", null));
             if (queued > 0) {
                 fill(opened.connector(false));
             }
@@ -112,12 +112,12 @@ final class TakeOverCommand implements Callable<Integer> {
         }
         print("median: longest send "
                 + median(done.stream().map(Round::longestSendNs).toList())
-                + ", longest from end to end "
+                + ", longest end-to-end "
                 + median(done.stream().map(Round::longestDeliveryNs).toList()));
         return ExitCode.DONE;
     }
 
-    /** Kills the node that serves when it is time. */
+    /** Kills the leader after {@code --kill-after} measured seconds. */
     private final class Killer {
         private final BrokerProcess broker;
         private int ticks;
@@ -153,14 +153,14 @@ final class TakeOverCommand implements Callable<Integer> {
         } finally {
             connection.close();
         }
-        // They have lain there for long, as far as the disk is concerned.
+        // Flush the page cache, so that the backlog causes no disk writes during the measurement.
         new ProcessBuilder("sync").start().waitFor();
         print("queued: " + queued);
     }
 
     private void show(Round round) {
         print("sent before " + Figures.rate(round.sentPerS()) + "/s, longest send " + Figures.ms(round.longestSendNs())
-                + " ms, longest from end to end " + Figures.ms(round.longestDeliveryNs()) + " ms, "
+                + " ms, longest end-to-end " + Figures.ms(round.longestDeliveryNs()) + " ms, "
                 + round.result().verification().text());
     }
 

@@ -15,22 +15,22 @@ import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The options that say what is measured. */
+/** Command-line options that select the provider and broker to measure. */
 final class TargetOptions {
     @Option(
             names = "--provider",
             paramLabel = "NAME",
-            description = "A provider that the harness knows; see `perf providers` (default: epona). Without --url its"
-                    + " broker is started for the run, in a process of its own.")
+            description = "A built-in provider; see `perf providers` (default: epona). Without --url, its"
+                    + " broker is started for the run in a separate process.")
     private String provider;
 
-    @Option(names = "--url", paramLabel = "URL", description = "The address of a broker that runs already.")
+    @Option(names = "--url", paramLabel = "URL", description = "URL of a running broker.")
     private String url;
 
     @Option(
             names = "--factory",
             paramLabel = "CLASS",
-            description = "The class of any provider's ConnectionFactory; with --lookup, of its initial context.")
+            description = "ConnectionFactory class of any provider; with --lookup, its initial context factory class.")
     private String factory;
 
     @Option(names = "--lookup", paramLabel = "NAME", description = "The ConnectionFactory's name in JNDI.")
@@ -39,38 +39,38 @@ final class TargetOptions {
     @Option(
             names = "--jars",
             paramLabel = "PATH",
-            description = "The jars of that class: a jar or a directory of jars; may be repeated.")
+            description = "Class path for --factory: a jar or a directory of jars; may be repeated.")
     private List<Path> jars = new ArrayList<>();
 
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "A setting of the factory, or of JNDI's environment; may be repeated.")
+            description = "A property of the factory or of the JNDI environment; may be repeated.")
     private Map<String, String> properties = new LinkedHashMap<>();
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             description =
-                    "A setting of a broker that is started, as its configuration has it; may be repeated. Epona only.")
+                    "A broker setting, as in the configuration file; may be repeated. Only for Epona without --url.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Where a broker that is started keeps its files (default: the temporary directory).")
+            description = "Data directory for a broker that the harness starts (default: the temporary directory).")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
     Target open() throws CommandException, ProviderException, IOException {
         return open(Map.of());
     }
 
-    /** @param needed settings that a broker must have which is started */
+    /** @param needed broker settings that the command requires; the harness must then start the broker itself */
     Target open(Map<String, String> needed) throws CommandException, ProviderException, IOException {
         if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "only a broker that is started for it can be set up: leave out --url and --factory",
+                    "broker settings require a broker started by the harness: leave out --url and --factory",
                     null);
         }
         if (factory != null) {
@@ -98,7 +98,7 @@ final class TargetOptions {
         return Presets.named(provider == null ? "epona" : provider);
     }
 
-    /** Where the broker's files are, or would be. */
+    /** The data directory of a broker that the harness starts. */
     Path data() {
         return data;
     }

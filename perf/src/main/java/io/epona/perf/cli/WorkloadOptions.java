@@ -11,46 +11,47 @@ import io.epona.perf.workload.Workload;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The options that make up a workload. */
+/** Command-line options that define a workload. */
 final class WorkloadOptions {
     private static final int MS_PER_S = 1000;
 
     @Option(
             names = "--producers",
             defaultValue = "1",
-            description = "Producers, each with a connection of its own (default: ${DEFAULT-VALUE}).")
+            description = "Number of producers, each with its own connection (default: ${DEFAULT-VALUE}).")
     private int producers;
 
     @Option(
             names = "--consumers",
             defaultValue = "1",
-            description = "Consumers, likewise; on a topic each gets every message (default: ${DEFAULT-VALUE}).")
+            description = "Number of consumers, each with its own connection; on a topic each receives every message"
+                    + " (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
     @Option(
             names = "--rate",
             defaultValue = "0",
             description =
-                    "Open loop: messages a second of all producers together, whether or not the provider keeps up;"
+                    "Open loop: total messages per second, whether or not the provider keeps up;"
                             + " 0: closed loop (default: ${DEFAULT-VALUE}).")
     private double rate;
 
     @Option(
             names = "--window",
             defaultValue = "0",
-            description = "Send with a CompletionListener, so many unconfirmed; 0: sends block (default:"
+            description = "Send asynchronously with at most this many unconfirmed messages; 0: blocking sends (default:"
                     + " ${DEFAULT-VALUE}).")
     private int window;
 
     @Option(
             names = "--batch",
             defaultValue = "0",
-            description = "Send in transactions of so many; consumers use such, too, unless --ack says otherwise.")
+            description = "Messages per transaction; consumers are transacted too, unless --ack says otherwise.")
     private int batch;
 
     @Option(
             names = "--xa",
-            description = "Transactions are branches of XA, committed in two phases; of one message without --batch.")
+            description = "Use XA transactions with two-phase commit; one message each unless --batch is set.")
     private boolean isXa;
 
     @Option(names = "--non-persistent", description = "Delivery mode NON_PERSISTENT.")
@@ -59,7 +60,7 @@ final class WorkloadOptions {
     @Option(
             names = "--in-flight",
             defaultValue = "-1",
-            description = "Producers pause while so many messages are confirmed and not received; 0: never"
+            description = "Pause producers while this many messages are confirmed but not yet received; 0: no limit"
                     + " (default: 10000 in a closed loop, 0 in an open one).")
     private int inFlight;
 
@@ -75,49 +76,51 @@ final class WorkloadOptions {
     @Option(
             names = "--size",
             defaultValue = "1024",
-            description = "Length of bodies: 1024, 100-2000, or 200:90,64k:10 for a mix (default: ${DEFAULT-VALUE}).")
+            description = "Body size in bytes: 1024, 100-2000, or a mix such as 200:90,64k:10 (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String size;
 
     @Option(
             names = "--priorities",
             split = ",",
             defaultValue = "4",
-            description = "Priorities, in turn, such as 0,4,9 (default: ${DEFAULT-VALUE}).")
+            description = "Priorities, used round-robin, such as 0,4,9 (default: ${DEFAULT-VALUE}).")
     private List<Integer> priorities;
 
     @Option(
             names = "--groups",
             defaultValue = "0",
-            description = "Values of JMSXGroupID, in turn; 0: none (default: ${DEFAULT-VALUE}).")
+            description = "Number of JMSXGroupID values, used round-robin; 0: none (default: ${DEFAULT-VALUE}).")
     private int groups;
 
     @Option(
             names = "--customers",
             defaultValue = "0",
-            description = "Values of the property customer, in turn; 0: none (default: ${DEFAULT-VALUE}).")
+            description = "Number of values of the property 'customer', used round-robin; 0: none (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int customers;
 
-    @Option(names = "--selectors", description = "Each consumer selects its share by a property.")
+    @Option(names = "--selectors", description = "Give each consumer a selector that matches its share of the messages.")
     private boolean usesSelectors;
 
     @Option(
             names = "--ack",
-            description = "How consumers acknowledge: ${COMPLETION-CANDIDATES} (default: AUTO, or TRANSACTED with"
+            description = "Acknowledgement mode: ${COMPLETION-CANDIDATES} (default: AUTO, or TRANSACTED with"
                     + " --batch).")
     private Acknowledge acknowledge;
 
     @Option(
             names = "--consumer-batch",
             description =
-                    "Messages of a consumer's transaction or CLIENT acknowledgement (default: as --batch, or 100).")
+                    "Messages per consumer transaction or CLIENT acknowledgement (default: as --batch, or 100).")
     private Integer consumerBatch;
 
-    @Option(names = "--receive", description = "Consumers call receive() instead of listening.")
+    @Option(names = "--receive", description = "Consume with receive() instead of a MessageListener.")
     private boolean usesReceive;
 
     @Option(
             names = "--backlog",
-            description = "Consumers start when the producers have ended, and drain what there is.")
+            description = "Start consumers after the producers have finished, and drain the backlog.")
     private boolean isBacklog;
 
     @Option(
@@ -125,28 +128,29 @@ final class WorkloadOptions {
             paramLabel = "S",
             defaultValue = "0",
             description =
-                    "Every so many seconds one consumer loses its connection for 7 seconds, which is longer than Epona"
-                            + " keeps its messages for it; consumers need transactions. 0: never (default: ${DEFAULT-VALUE}).")
+                    "At this interval in seconds, disconnect one consumer for 7 seconds, long enough for Epona"
+                            + " to requeue its messages. Requires transacted consumers. 0: never (default:"
+                            + " ${DEFAULT-VALUE}).")
     private int cutIntervalS;
 
     @Option(
             names = "--messages",
             defaultValue = "0",
-            description = "End after so many messages; 0: when the time is over (default: ${DEFAULT-VALUE}).")
+            description = "Stop after this many messages; 0: no limit (default: ${DEFAULT-VALUE}).")
     private long messages;
 
     @Option(
             names = "--warmup",
             paramLabel = "S",
             defaultValue = "5",
-            description = "Seconds that are not measured (default: ${DEFAULT-VALUE}).")
+            description = "Warm-up seconds, not measured (default: ${DEFAULT-VALUE}).")
     private double warmupS;
 
     @Option(
             names = "--duration",
             paramLabel = "S",
             defaultValue = "20",
-            description = "Seconds that are (default: ${DEFAULT-VALUE}).")
+            description = "Measured seconds (default: ${DEFAULT-VALUE}).")
     private double durationS;
 
     @Option(
@@ -154,10 +158,10 @@ final class WorkloadOptions {
             paramLabel = "S",
             defaultValue = "20",
             description =
-                    "Seconds without a delivery until what is missing counts as lost (default:" + " ${DEFAULT-VALUE}).")
+                    "Seconds without a delivery before missing messages count as lost (default:" + " ${DEFAULT-VALUE}).")
     private double drainS;
 
-    /** @throws CommandException if values are out of range or do not go together */
+    /** @throws CommandException if a value is out of range or options conflict */
     Workload toWorkload() throws CommandException {
         return toWorkload(rate);
     }
@@ -184,7 +188,7 @@ final class WorkloadOptions {
         }
     }
 
-    /** Whether its transactions are branches of XA. */
+    /** Whether the workload uses XA transactions. */
     boolean isXa() {
         return isXa;
     }

@@ -1,2 +1,2 @@
-/** The commands of the harness; {@link io.epona.perf.cli.PerfCli} is the program. */
+/** The command line of the benchmark harness. {@link io.epona.perf.cli.PerfCli} is the entry point. */
 package io.epona.perf.cli;

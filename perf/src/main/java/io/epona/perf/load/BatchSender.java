@@ -2,7 +2,7 @@ package io.epona.perf.load;
 
 import jakarta.jms.JMSException;
 
-/** Sends in transactions of so many messages; a message is confirmed when its commit returns. */
+/** Sends in fixed-size transactions. A message is confirmed when its commit returns. */
 final class BatchSender implements Sender {
     private final Transaction transaction;
     private final Outlet outlet;

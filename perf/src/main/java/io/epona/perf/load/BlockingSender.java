@@ -2,7 +2,10 @@ package io.epona.perf.load;
 
 import jakarta.jms.JMSException;
 
-/** Each send returns when the message has been confirmed; what that means, the delivery mode and the provider say. */
+/**
+ * Sends synchronously. A message is confirmed when the send returns; the guarantee depends on the delivery mode and the
+ * provider.
+ */
 final class BlockingSender implements Sender {
     private final Outlet outlet;
     private final Ledger ledger;
@@ -29,6 +32,6 @@ final class BlockingSender implements Sender {
 
     @Override
     public void finish() {
-        // Nothing is unconfirmed between two sends.
+        // Every send was confirmed when it returned.
     }
 }

@@ -7,7 +7,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** Branches of XA, each prepared and then committed, as a transaction manager does with several resources. */
+/** Runs each transaction as an XA branch with two-phase commit, as a transaction manager does for several resources. */
 final class BranchTransaction implements Transaction {
     private final XAResource resource;
     private final UUID origin = UUID.randomUUID();

@@ -10,9 +10,9 @@ import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.List;
 
-/** Receives from its destinations from when it is started until it is closed. */
+/** One consumer of a load run. Receives from its destinations until it is closed. */
 final class Consumer implements AutoCloseable {
-    /** Longer than it takes to fill a batch at any rate worth measuring, short enough to end soon. */
+    /** Long enough to fill a batch at any realistic rate, and short enough for a prompt shutdown. */
     private static final long RECEIVE_MS = 100;
 
     private static final long JOIN_LIMIT_MS = 30_000;
@@ -39,14 +39,14 @@ final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Where a consumer listens, and for what.
+     * The destinations and selector assigned to a consumer.
      *
-     * @param places indexes of its destinations
-     * @param selector the selector; null: none
+     * @param places indexes of the destinations
+     * @param selector the selector, or null
      */
     record Seat(List<Integer> places, String selector) {}
 
-    /** Uses the connection from now on and closes it at the end. Nothing arrives before {@link #start}. */
+    /** Takes ownership of the connection. No message is delivered before {@link #start}. */
     static Consumer open(Connection connection, RunScope scope, Seat seat, Intake intake, Faults faults)
             throws JMSException {
         Consuming consuming = scope.workload().consuming();
@@ -73,7 +73,6 @@ final class Consumer implements AutoCloseable {
         };
     }
 
-    /** From now on messages arrive. */
     void start() throws JMSException {
         connection.start();
         if (!consuming.usesListener()) {
@@ -100,7 +99,7 @@ final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Ends early when nothing comes, so that no transaction stays open for long. */
+    /** Ends the batch early when a receive times out, so that no transaction stays open for long. */
     private void receiveBatch() throws JMSException {
         boolean isTransacted = consuming.acknowledge() == Acknowledge.TRANSACTED;
         if (isTransacted) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** All producers and consumers of a run, and what they write down. Used by the thread of the run. */
+/** All producers and consumers of a run, with their send and receive records. Confined to the run's thread. */
 final class Crew implements AutoCloseable {
     private final Connector connector;
     private final Connector consumerConnector;
@@ -23,8 +23,8 @@ final class Crew implements AutoCloseable {
     private final List<Consumer> consumers = new ArrayList<>();
 
     /**
-     * @param connector of producers
-     * @param consumerConnector of consumers
+     * @param connector creates the producers' connections
+     * @param consumerConnector creates the consumers' connections
      */
     Crew(Connector connector, Connector consumerConnector, RunScope scope, Faults faults) {
         this.connector = connector;
@@ -39,7 +39,7 @@ final class Crew implements AutoCloseable {
                 .toList();
     }
 
-    /** Opens all producers; they send once they are run. */
+    /** Opens all producers without starting them. */
     void openProducers(Latencies latencies, Flow flow) throws JMSException {
         for (int number = 0; number < ledgers.size(); number++) {
             Producer.Books books = new Producer.Books(ledgers.get(number), latencies, flow);
@@ -68,7 +68,7 @@ final class Crew implements AutoCloseable {
         return connection;
     }
 
-    /** Which part of the messages of a destination a consumer gets. */
+    /** The partition of a destination's messages that a consumer selects. */
     private int part(int consumer) {
         Places places = scope.workload().places();
         return places.isTopic()
@@ -110,7 +110,7 @@ final class Crew implements AutoCloseable {
         return receipts.stream().mapToLong(Receipts::received).sum();
     }
 
-    /** How many deliveries there must be in the end. */
+    /** The number of deliveries expected by the end of the run. */
     long expectedCount() {
         long sure = ledgers.stream()
                 .mapToLong(ledger -> ledger.sentCount() - ledger.inDoubtCount())

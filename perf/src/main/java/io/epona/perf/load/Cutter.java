@@ -3,7 +3,7 @@ package io.epona.perf.load;
 import io.epona.perf.provider.Detours;
 import java.util.random.RandomGenerator;
 
-/** Cuts one consumer after the other off from the broker while messages are sent, each for some seconds. */
+/** Periodically disconnects a random consumer from the broker for a few seconds while messages are being sent. */
 public final class Cutter implements Watcher {
     private final Detours detours;
     private final int intervalS;
@@ -13,8 +13,8 @@ public final class Cutter implements Watcher {
     private int cuts;
 
     /**
-     * @param intervalS seconds from one cut to the next
-     * @param lengthS seconds that a consumer is away
+     * @param intervalS seconds between outages
+     * @param lengthS seconds that an outage lasts
      */
     public Cutter(Detours detours, int intervalS, int lengthS) {
         this.detours = detours;
@@ -37,7 +37,7 @@ public final class Cutter implements Watcher {
         }
     }
 
-    /** How many so far. */
+    /** The number of disconnects so far. */
     public int cuts() {
         return cuts;
     }

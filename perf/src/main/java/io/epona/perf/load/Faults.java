@@ -3,15 +3,15 @@ package io.epona.perf.load;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What threw in the threads of a run. Thread-safe. */
+/** Collects the exceptions thrown in the threads of a run. Thread-safe. */
 final class Faults {
     private static final int LIMIT = 10;
 
     private final List<String> texts = new ArrayList<>();
 
-    /** @param who what the thread does */
+    /** @param who the role of the failed thread */
     synchronized void add(String who, Throwable e) {
-        // One cause tends to throw everywhere: the first ones tell enough.
+        // One cause usually fails many threads, so the first few errors are enough.
         if (texts.size() < LIMIT) {
             Throwable root = e;
             while (root.getCause() != null) {

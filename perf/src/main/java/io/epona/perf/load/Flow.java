@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps what is underway within a limit: a provider that takes messages faster than it delivers them would be measured at
- * filling its memory, and later its disk. For the threads of all producers.
+ * Limits the number of messages in flight. Without a limit, a provider that accepts messages faster than it delivers
+ * them would be measured filling its memory and then its disk. Shared by all producer threads.
  */
 final class Flow {
-    /** Summing up all counters for every message would cost more than it helps. */
+    /** Summing all counters for every message would be too expensive. */
     private static final int CHECK_INTERVAL = 16;
 
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -19,7 +19,7 @@ final class Flow {
     private final List<Ledger> sent;
     private final List<Receipts> received;
 
-    /** @param limit messages underway; 0: no limit */
+    /** @param limit maximum messages in flight; 0: no limit */
     Flow(long limit, double deliveriesPerMessage, List<Ledger> sent, List<Receipts> received) {
         this.limit = limit;
         this.deliveriesPerMessage = deliveriesPerMessage;
@@ -27,14 +27,14 @@ final class Flow {
         this.received = received;
     }
 
-    /** Waits until there is room, or this thread is interrupted. */
+    /** Blocks while the limit is reached. Returns early if the thread is interrupted. */
     void await(long sequence) {
         if (limit > 0 && sequence % CHECK_INTERVAL == 0) {
             awaitBelow(limit);
         }
     }
 
-    /** Waits until less than this is underway, or this thread is interrupted. */
+    /** Blocks until fewer than this many messages are in flight, or the thread is interrupted. */
     void awaitBelow(long underwayLimit) {
         while (underway() >= underwayLimit && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(PAUSE_NS);
@@ -42,13 +42,13 @@ final class Flow {
     }
 
     /**
-     * Messages confirmed and not yet received by all who should. Those in an open transaction do not count: nobody can receive
-     * them, so a producer that waited for it would wait for itself.
+     * The number of messages confirmed but not yet received by all their consumers. Uncommitted sends are excluded:
+     * they cannot be received, so a producer that waited for them would deadlock.
      */
     long underway() {
         long deliveries = received.stream().mapToLong(Receipts::received).sum();
         long messages = sent.stream().mapToLong(Ledger::confirmedCount).sum();
-        // A message can be received before its producer hears of it.
+        // A message can be received before its send is confirmed.
         return Math.max(0, messages - (long) (deliveries / deliveriesPerMessage));
     }
 }

@@ -4,14 +4,17 @@ import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 
-/** Reads the stamp of each message of one consumer and writes down what it says. Used by one thread at a time. */
+/**
+ * Checks the stamp of each message that one consumer receives, and records the receipt and its latency. Used by one
+ * thread at a time.
+ */
 final class Intake {
     private final int run;
     private final Receipts receipts;
     private final Latencies latencies;
     private final Stamp stamp = new Stamp();
 
-    /** @param latencies where to record; null: nowhere, as while a backlog is drained */
+    /** @param latencies null to record no latencies, as when draining a backlog */
     Intake(int run, Receipts receipts, Latencies latencies) {
         this.run = run;
         this.receipts = receipts;
@@ -28,7 +31,7 @@ final class Intake {
         return receipts.rollBack();
     }
 
-    /** @param place index of the destination that it came from */
+    /** @param place index of the destination that delivered the message */
     void accept(Message message, int place) throws JMSException {
         long nowNs = System.nanoTime();
         if (!stamp.read(message) || !stamp.isSound() || stamp.run() != run) {

@@ -6,12 +6,12 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * The latencies of a run, from when each message was meant to be sent: until it was confirmed, and until it was received.
- * Only messages meant to be sent within the measured span count. For all threads; what takes is for one.
+ * Records the send and end-to-end latencies of a run, both from each message's intended send time. Only messages whose
+ * intended send time is in the measurement interval count. Any thread may record; only one may take histograms.
  *
- * <p>The JVM compiles only what it has seen happen, and has to compile anew, with all waiting, when something else does. So
- * nothing here is to happen for the first time when the measuring begins: others are recorded as well, there is no branch
- * between them, and no histogram grows.
+ * <p>The JIT compiles only paths that it has seen, and a new path causes a deoptimization that stalls the threads. So
+ * no code here may run for the first time when the measurement starts: warm-up messages are recorded too, the choice of
+ * histogram is branch-free, and histograms never resize.
  */
 final class Latencies {
     private final Series sends = new Series();
@@ -19,18 +19,19 @@ final class Latencies {
     private volatile long startNs;
     private volatile long endNs;
 
-    /** From now on messages meant to be sent from {@code start} on and before {@code end} count; none did so far. */
+    /**
+     * Sets the measurement interval, from {@code start} inclusive to {@code end} exclusive. Until then no message
+     * counts.
+     */
     void measure(long start, long end) {
         startNs = start;
         endNs = end;
     }
 
-    /** A message was confirmed. */
     void confirmed(long intendedNs, long nowNs) {
         sends.recorders[kind(intendedNs)].recordValue(latency(intendedNs, nowNs));
     }
 
-    /** A message was received. */
     void received(long intendedNs, long nowNs) {
         deliveries.recorders[kind(intendedNs)].recordValue(latency(intendedNs, nowNs));
     }
@@ -45,9 +46,9 @@ final class Latencies {
     }
 
     /**
-     * What has been recorded since the last call; valid until the next one.
+     * Returns the latencies recorded since the last call. The histogram is valid until the next call.
      *
-     * @param stage during the warm-up messages that do not count, later those that do
+     * @param stage selects the uncounted messages during warm-up, and the counted ones afterwards
      */
     Histogram takeSends(Stage stage) {
         return sends.take(stage);
@@ -58,12 +59,12 @@ final class Latencies {
         return deliveries.take(stage);
     }
 
-    /** All that has been taken and counts. */
+    /** All counted send latencies taken so far. */
     Histogram allSends() {
         return sends.totals[Series.COUNTED];
     }
 
-    /** All that has been taken and counts. */
+    /** All counted end-to-end latencies taken so far. */
     Histogram allDeliveries() {
         return deliveries.totals[Series.COUNTED];
     }
@@ -71,7 +72,7 @@ final class Latencies {
     private static final class Series {
         private static final int DIGITS = 3;
         private static final long LONGEST_NS = TimeUnit.HOURS.toNanos(1);
-        /** The places of messages that count, and of others. */
+        /** Array indexes for counted messages and for all others. */
         private static final int COUNTED = 0;
 
         private static final int OTHERS = 1;
@@ -79,7 +80,9 @@ final class Latencies {
         private final Recorder[] recorders = {new Recorder(LONGEST_NS, DIGITS), new Recorder(LONGEST_NS, DIGITS)};
         private final Histogram[] totals = {new Histogram(LONGEST_NS, DIGITS), new Histogram(LONGEST_NS, DIGITS)};
         private final Histogram[] recycled = new Histogram[2];
-        /** A copy that is quicker to read than one of a recorder: the threads that are measured wait for the processor. */
+        /**
+         * A plain copy is faster to read than a recorder's histogram, so it takes less CPU from the measured threads.
+         */
         private final Histogram taken = new Histogram(LONGEST_NS, DIGITS);
 
         private Histogram take(Stage stage) {

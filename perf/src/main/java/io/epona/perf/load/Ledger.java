@@ -3,23 +3,22 @@ package io.epona.perf.load;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What one producer sent. Thread-safe: with a CompletionListener the provider's threads report to it. */
+/** Records what one producer sent. Thread-safe, because provider threads update it from a CompletionListener. */
 final class Ledger {
     private final AtomicLong sent = new AtomicLong();
     private final AtomicLong confirmed = new AtomicLong();
     private final BitSet inDoubt = new BitSet();
 
-    /** The next message was handed to the provider. */
+    /** Counts a message passed to the provider. */
     void sent() {
         sent.lazySet(sent.get() + 1);
     }
 
-    /** So many messages were confirmed. */
     void confirmed(int count) {
         confirmed.addAndGet(count);
     }
 
-    /** The provider said neither yes nor no: this message may arrive or not. */
+    /** Marks a message whose outcome is unknown: it may or may not be delivered. */
     void inDoubt(long sequence) {
         synchronized (inDoubt) {
             inDoubt.set((int) sequence);

@@ -5,11 +5,11 @@ import io.epona.perf.result.Verification;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run found.
+ * The raw measurements of a load run.
  *
- * @param rates messages a second
- * @param sends latencies until messages were confirmed, in nanoseconds
- * @param deliveries latencies until messages were received, in nanoseconds; empty if a backlog was drained
- * @param verification whether all arrived once and in order
+ * @param rates messages per second
+ * @param sends send latencies in nanoseconds
+ * @param deliveries end-to-end latencies in nanoseconds; empty if a backlog was drained
+ * @param verification whether every message arrived once and in order
  */
 public record LoadOutcome(Rates rates, Histogram sends, Histogram deliveries, Verification verification) {}

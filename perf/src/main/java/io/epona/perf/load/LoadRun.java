@@ -15,17 +15,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs a workload once against one provider: connects all, warms up, measures, waits for what is underway, and verifies.
- * For one thread and one use.
+ * Runs a workload once against one provider: connects the clients, warms up, measures, drains, and verifies. Single-use
+ * and not thread-safe.
  */
 public final class LoadRun {
     private static final long HEAD_START_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PRODUCER_LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
 
-    /** So long a second copy of what has all arrived may still be on its way. */
+    /** How long to wait for duplicates after all expected messages have arrived. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** Messages underway in a hurry: few, so that the schedule begins with none. */
+    /** In-flight limit during the fast warm-up. It is small so that the schedule starts without a backlog. */
     private static final long HURRY_LIMIT = 1_000;
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -43,21 +43,21 @@ public final class LoadRun {
     private double drainedPerS;
 
     /**
-     * Has all clients connect alike.
+     * Creates a run in which producers and consumers use the same connector.
      *
-     * @param connector of XA, if the workload is
-     * @param number of the run, by which its messages and destinations are told from those of another
-     * @param watcher hears each second how it goes
+     * @param connector must create XA connections if the workload uses XA
+     * @param number distinguishes this run's messages and destinations from those of other runs
+     * @param watcher receives progress once per second
      */
     public LoadRun(Connector connector, Workload workload, int number, Watcher watcher) {
         this(connector, connector, workload, number, watcher);
     }
 
     /**
-     * Has consumers connect in a way of their own.
+     * Creates a run in which consumers use a separate connector.
      *
-     * @param connector of producers
-     * @param consumerConnector of consumers
+     * @param connector creates the producers' connections
+     * @param consumerConnector creates the consumers' connections
      * @param number as above
      * @param watcher as above
      */
@@ -71,10 +71,10 @@ public final class LoadRun {
     }
 
     /**
-     * Runs it; returns when all is closed. What throws in the threads of producers and consumers ends the run and is part of
-     * the outcome.
+     * Runs the workload and returns once all clients are closed. An exception in a producer or consumer thread stops
+     * the run and is reported in the outcome.
      *
-     * @throws JMSException if the provider cannot be reached, or refuses what the workload needs
+     * @throws JMSException if the provider is unreachable or rejects an operation that the workload needs
      */
     public LoadOutcome run() throws JMSException, InterruptedException {
         Span span = workload.span();
@@ -83,12 +83,12 @@ public final class LoadRun {
                 crew.startConsumers(latencies);
             }
             crew.openProducers(latencies, flow);
-            // Connecting thousands of consumers takes its time: the clock starts when all are there.
+            // Connecting thousands of consumers is slow, so start the clock only once all are connected.
             long firstNs = System.nanoTime() + HEAD_START_NS;
             produce(firstNs, firstNs + TimeUnit.MILLISECONDS.toNanos(span.warmupMs()));
             drain();
         }
-        // What was recorded since the last tick belongs to the run, too.
+        // Include the latencies recorded since the last tick.
         meter.tick(Stage.DRAINING);
         return new LoadOutcome(
                 rates(),
@@ -116,7 +116,7 @@ public final class LoadRun {
         if (left.getCount() > 0) {
             threads.forEach(Thread::interrupt);
             if (!left.await(PRODUCER_LIMIT_NS, TimeUnit.NANOSECONDS)) {
-                faults.add("run", new JMSException("producers did not end: count=" + left.getCount()));
+                faults.add("run", new JMSException("producers did not stop: count=" + left.getCount()));
             }
         }
     }
@@ -128,20 +128,20 @@ public final class LoadRun {
         }
         long scheduledNs = canHurry() ? firstNs + (measuredNs - firstNs) / 2 : firstNs;
         double ratePerS = sending.ratePerS() / sending.producers();
-        // The producers take turns instead of sending all at the same moment.
+        // Stagger the producers so that they do not all send at the same instant.
         long offsetNs = (long) (producer * 1e9 / sending.ratePerS());
         Pace schedule = Pace.openLoop(scheduledNs + offsetNs, measuredNs, ratePerS);
         return Pace.hurriedUntil(scheduledNs, hurry(firstNs), schedule);
     }
 
-    /** Where nobody receives, or the messages are numbered, there is none to spare. */
+    /** Extra warm-up messages are not possible without consumers or with a fixed message count. */
     private boolean canHurry() {
         return !workload.span().isBacklog() && workload.span().messageLimit() == 0;
     }
 
     /**
-     * JVMs compile what has run some thousand times. At a low rate that would go on through all that is measured, so the
-     * warm-up begins as fast as the provider can.
+     * The JIT compiles code after a few thousand calls. At a low rate, compilation would continue throughout the
+     * measurement, so the warm-up starts at the provider's maximum rate.
      */
     private Pace hurry(long firstNs) {
         Pace closedLoop = Pace.closedLoop(firstNs);
@@ -161,7 +161,7 @@ public final class LoadRun {
         }
     }
 
-    /** Returns when all producers have ended, one of them failed, or they should have ended long ago. */
+    /** Emits ticks until all producers have finished, a client has failed, or the producers are long overdue. */
     private void watch(long measuredNs, long endNs, CountDownLatch left) throws InterruptedException {
         start = meter.read();
         boolean isMeasuring = false;
@@ -191,14 +191,14 @@ public final class LoadRun {
         }
     }
 
-    /** Waits until all that was sent has arrived, or nothing has for a while. */
+    /** Waits until all sent messages have arrived, or none has arrived for the drain timeout. */
     private void drain() throws JMSException {
         boolean isBacklog = workload.span().isBacklog();
-        // Who watches may have held up consumers, and learns that they are to finish.
+        // A watcher may have disconnected consumers. This tick tells it to let them finish.
         meter.tick(Stage.DRAINING);
         Reading first = meter.read();
         if (isBacklog) {
-            // Received in its own time: how old a message of the backlog is says nothing.
+            // Record no latencies: the age of a backlog message is meaningless.
             crew.startConsumers(null);
         }
         long patienceNs = TimeUnit.MILLISECONDS.toNanos(workload.span().drainMs());
@@ -232,8 +232,8 @@ public final class LoadRun {
         if (!workload.sending().isOpenLoop() || workload.span().messageLimit() > 0) {
             return end.sentPerS(start);
         }
-        // What counts is the schedule: a transaction that is open when the span ends is none that the provider was late
-        // with.
+        // Count by intended send time, so that a transaction still open at the end of the interval does not count as
+        // late.
         return latencies.allSends().getTotalCount() * 1e3 / workload.span().durationMs();
     }
 }

@@ -4,7 +4,7 @@ import io.epona.perf.load.Watcher.Stage;
 import io.epona.perf.load.Watcher.Tick;
 import java.util.concurrent.TimeUnit;
 
-/** Reads the counters of a run: each second for the watcher, and at the ends of what is measured. */
+/** Samples the counters of a run: once per second for the watcher, and at both ends of the measurement interval. */
 final class Meter {
     static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
 

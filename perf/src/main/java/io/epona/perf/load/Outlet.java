@@ -14,7 +14,7 @@ import jakarta.jms.Session;
 import java.nio.ByteBuffer;
 import java.util.Random;
 
-/** Makes the messages of one producer and hands them to its provider. Used by the producer's thread. */
+/** Creates one producer's messages and passes them to the provider. Confined to the producer's thread. */
 final class Outlet {
     static final String PART = "part";
 
@@ -43,12 +43,12 @@ final class Outlet {
         deliveryMode = workload.sending().isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
         random = new Random(number);
         body = new byte[workload.content().sizes().largest()];
-        // No provider shall gain by compressing what no real message consists of.
+        // Random bytes, so that no provider benefits from unrealistic compression.
         random.nextBytes(body);
         view = ByteBuffer.wrap(body);
     }
 
-    /** Sends and waits for what the provider waits for. */
+    /** Sends synchronously. */
     void send(long sequence, long intendedNs) throws JMSException {
         Message message = message(sequence, intendedNs);
         int priority = plan.priority(sequence);
@@ -60,7 +60,7 @@ final class Outlet {
         }
     }
 
-    /** Sends; the listener hears of the outcome. */
+    /** Sends asynchronously and reports the outcome to the listener. */
     void send(long sequence, long intendedNs, CompletionListener listener) throws JMSException {
         Message message = message(sequence, intendedNs);
         int priority = plan.priority(sequence);

@@ -2,17 +2,17 @@ package io.epona.perf.load;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** When a producer sends its next message. Used by the producer's thread. */
+/** Decides when a producer sends its next message. Confined to the producer's thread. */
 interface Pace {
     /**
      * Waits until the next message is due. An interrupt ends the wait.
      *
-     * @return the time at which it was meant to be sent, from which its latencies count, as of {@link System#nanoTime}
+     * @return the intended send time, in {@link System#nanoTime} units, from which latencies are measured
      */
     long awaitNext();
 
     /**
-     * As soon as the last one has been confirmed, or accepted.
+     * Sends each message as soon as the previous one is confirmed or accepted.
      *
      * @param startNs time of the first message
      */
@@ -28,12 +28,13 @@ interface Pace {
     }
 
     /**
-     * On a schedule that does not wait for the provider: who is late sends at once, and the lateness is in the latencies. Only
-     * what the warm-up leaves undone is left out, since programs that have just started are slow.
+     * Sends on a fixed schedule. A late producer sends at once, and the delay counts as latency, which avoids
+     * coordinated omission. Only messages still unsent at the end of the warm-up are skipped, because a cold JVM is
+     * slow.
      *
      * @param startNs time of the first message
-     * @param measuredNs when the warm-up ends
-     * @param ratePerS messages a second
+     * @param measuredNs end of the warm-up
+     * @param ratePerS messages per second
      */
     static Pace openLoop(long startNs, long measuredNs, double ratePerS) {
         double intervalNs = 1e9 / ratePerS;
@@ -43,8 +44,7 @@ interface Pace {
 
             @Override
             public long awaitNext() {
-                // Without a branch, which the JVM would meet for the first time when the measuring begins, and compile
-                // anew.
+                // Branch-free: a branch first taken at the start of the measurement would cause a deoptimization.
                 long isLeftOut = (count - firstMeasured & measuredNs - 1 - System.nanoTime()) >> Long.SIZE - 1;
                 count += firstMeasured - count & isLeftOut;
                 long dueNs = startNs + (long) (count++ * intervalNs);
@@ -55,9 +55,9 @@ interface Pace {
     }
 
     /**
-     * In a hurry until a time, then as another one says.
+     * Follows one schedule until the given time, and the other afterwards.
      *
-     * @param hurry how to go until then
+     * @param hurry the schedule to follow first
      */
     static Pace hurriedUntil(long untilNs, Pace hurry, Pace then) {
         return () -> System.nanoTime() - untilNs < 0 ? hurry.awaitNext() : then.awaitNext();

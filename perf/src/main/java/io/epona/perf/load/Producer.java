@@ -5,7 +5,7 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 
-/** Sends from when it is started until the end of the run or its share of the messages. */
+/** One producer of a load run. Sends until the run ends or it has sent its share of the messages. */
 final class Producer implements AutoCloseable {
     private final Connection connection;
     private final Sender sender;
@@ -19,10 +19,10 @@ final class Producer implements AutoCloseable {
         this.share = share;
     }
 
-    /** What a producer writes down, and what it looks at. */
+    /** The recorders that a producer updates and the limiter that it obeys. */
     record Books(Ledger ledger, Latencies latencies, Flow flow) {}
 
-    /** Uses the connection from now on and closes it at the end. */
+    /** Takes ownership of the connection. */
     static Producer open(Connection connection, RunScope scope, int number, Books books) throws JMSException {
         Sending sending = scope.workload().sending();
         int mode = sending.batch() > 0 ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE;
@@ -49,7 +49,7 @@ final class Producer implements AutoCloseable {
         return messageLimit / sending.producers() + (number < messageLimit % sending.producers() ? 1 : 0);
     }
 
-    /** Sends; returns when all that was sent is confirmed. */
+    /** Sends, and returns once all sends are confirmed. */
     void run(Pace pace, long endNs) throws JMSException, InterruptedException {
         TimerSlack.minimise();
         for (long sequence = 0; sequence < share; sequence++) {
@@ -59,7 +59,7 @@ final class Producer implements AutoCloseable {
                 break;
             }
             if (Thread.interrupted()) {
-                throw new InterruptedException("producer was told to give up: sequence=" + sequence);
+                throw new InterruptedException("producer interrupted: sequence=" + sequence);
             }
             sender.send(sequence, intendedNs);
         }

@@ -6,8 +6,8 @@ import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What one consumer received: which messages, how often, in which order. Written by the consumer's thread; to be read by
- * others when that has ended, but for {@link #received}.
+ * Records which messages one consumer received, how often and in which order. Written by the consumer's thread. Other
+ * threads may call {@link #received} at any time, and the rest only after the consumer has stopped.
  */
 final class Receipts {
     private static final long NONE = -1;
@@ -15,12 +15,12 @@ final class Receipts {
     private final MessagePlan plan;
     private final int part;
     private final BitSet[] seen;
-    /** For each destination, and there each producer and lane, the last sequence; null before the first message. */
+    /** The last sequence by destination, then by producer and lane. Null until a destination's first message. */
     private final long[][] lastOfPlace;
 
     private final BitSet groups = new BitSet();
     private final AtomicLong received = new AtomicLong();
-    /** What the open transaction has received, if it may fail, by producer. */
+    /** Messages received in the open transaction, by producer. Tracked only if disconnects can roll it back. */
     private final BitSet[] open;
 
     private long doubled;
@@ -31,8 +31,8 @@ final class Receipts {
     private long foreign;
 
     /**
-     * @param part which messages of a destination its selector lets through
-     * @param producers how many send
+     * @param part the partition that the consumer's selector matches
+     * @param producers the number of producers
      */
     Receipts(MessagePlan plan, int part, int producers) {
         this.plan = plan;
@@ -44,7 +44,7 @@ final class Receipts {
         lastOfPlace = new long[plan.places()][];
     }
 
-    /** Takes note of a message of this run that came from the destination {@code place}. */
+    /** Records a message of this run that was received from the destination {@code place}. */
     void accept(int producer, long sequence, int place) {
         received.lazySet(received.get() + 1);
         if (producer < 0 || producer >= seen.length || sequence < 0 || sequence > Integer.MAX_VALUE) {
@@ -67,13 +67,13 @@ final class Receipts {
         if (plan.hasGroups()) {
             groups.set(plan.group(sequence));
         }
-        // What a lost client had fetched ahead may come to another one behind its successors.
+        // Messages prefetched by a disconnected client may be redelivered to another one out of order.
         if (!plan.isCut()) {
             checkOrder(producer, sequence, place);
         }
     }
 
-    /** What the open transaction has received is consumed. */
+    /** Marks the messages of the open transaction as consumed. */
     void commit() {
         for (BitSet messages : open) {
             messages.clear();
@@ -82,9 +82,9 @@ final class Receipts {
     }
 
     /**
-     * What the open transaction has received has to come again, to whomever.
+     * Forgets the messages of the open transaction, which must now be redelivered to some consumer.
      *
-     * @return whether it is known what that was, which it is where consumers are cut off
+     * @return false if they were not tracked, because the workload has no disconnects
      */
     boolean rollBack() {
         if (!plan.isCut()) {
@@ -116,17 +116,17 @@ final class Receipts {
         }
     }
 
-    /** A message of this run has another length than it was sent with, or another content in front. */
+    /** Counts a message of this run whose size or stamp differs from what was sent. */
     void acceptDamaged() {
         damaged++;
     }
 
-    /** A message is of another run or program. */
+    /** Counts a message from another run or program. */
     void acceptForeign() {
         foreign++;
     }
 
-    /** Messages of this run so far, for any thread. */
+    /** The number of this run's messages received so far. Thread-safe. */
     long received() {
         return received.get();
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Receives all messages of a topic's past, again and again, until it is closed. */
+/** Replays a topic's whole history repeatedly until it is closed. */
 public final class Replayer implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long JOIN_LIMIT_MS = 30_000;
@@ -25,10 +25,10 @@ public final class Replayer implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Begins at once.
+     * Starts replaying immediately.
      *
-     * @param topic with what says where its subscribers begin
-     * @param count how many messages it has
+     * @param topic the topic name, including the start position option
+     * @param count the number of messages in the topic
      */
     public Replayer(Connector connector, String topic, long count) {
         this.connector = connector;
@@ -76,13 +76,13 @@ public final class Replayer implements AutoCloseable {
         session.close();
     }
 
-    /** Lets it go on for so long, or until it fails, and then closes it; messages a second. */
+    /** Runs for the given time or until it fails, then closes. Returns messages per second. */
     public double stopAfter(long ms) throws JMSException, InterruptedException {
         thread.join(ms);
         return stop();
     }
 
-    /** Messages a second; closes it. */
+    /** Closes the replayer and returns messages per second. */
     public double stop() throws JMSException {
         close();
         if (failure != null) {

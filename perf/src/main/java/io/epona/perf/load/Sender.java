@@ -2,11 +2,11 @@ package io.epona.perf.load;
 
 import jakarta.jms.JMSException;
 
-/** How a producer sends, and what it takes for a confirmation. Used by the producer's thread. */
+/** A strategy for sending messages and detecting their confirmation. Confined to the producer's thread. */
 interface Sender {
-    /** Sends a message; blocks as long as this way of sending does. */
+    /** Sends a message. Whether this blocks depends on the strategy. */
     void send(long sequence, long intendedNs) throws JMSException, InterruptedException;
 
-    /** Waits until all that was sent has been confirmed, or was not and never will be. */
+    /** Waits until every send has been confirmed or has failed. */
     void finish() throws JMSException, InterruptedException;
 }

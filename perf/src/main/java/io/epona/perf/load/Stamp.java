@@ -6,8 +6,8 @@ import jakarta.jms.Message;
 import java.nio.ByteBuffer;
 
 /**
- * What every message says of itself, at the start of its body: which run and producer it is from, its place and number,
- * its length, and when it was meant to be sent. Read and written again and again by one thread.
+ * The header at the start of every benchmark message body: run, producer, destination index, sequence, body size and
+ * intended send time. One thread reuses an instance for many messages.
  */
 final class Stamp {
     static final int LENGTH = 36;
@@ -18,7 +18,7 @@ final class Stamp {
     /**
      * Reads the stamp of a received message.
      *
-     * @return false if the message has none, as one that the harness has not sent
+     * @return false if the message has no stamp, for example because the harness did not send it
      */
     boolean read(Message message) throws JMSException {
         return message instanceof BytesMessage body && body.readBytes(bytes, LENGTH) == LENGTH;
@@ -59,7 +59,7 @@ final class Stamp {
         return buffer.getLong(24);
     }
 
-    /** Whether the stamp is as it was written: a body of another kind is not mistaken for one. */
+    /** Whether the checksum matches, so that an unrelated body is not mistaken for a stamp. */
     boolean isSound() {
         return buffer.getInt(32) == check(run(), producer(), sequence());
     }

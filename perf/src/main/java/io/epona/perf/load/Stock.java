@@ -10,32 +10,32 @@ import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Persistent messages that are there before anything is measured. */
+/** Fills a destination with persistent messages before a measurement. */
 public final class Stock {
-    /** So that nearly all of the time goes into messages, and brokers can still have a transaction in memory. */
+    /** Large enough to amortize the commit, and small enough for brokers to keep a transaction in memory. */
     private static final int BATCH = 500;
 
     private Stock() {}
 
-    /** Says which destination is meant. */
+    /** Creates the destination to fill. */
     @FunctionalInterface
     public interface Place {
-        /** A queue or topic as the session has it. */
+        /** Returns the queue or topic, created with this session. */
         Destination of(Session session) throws JMSException;
     }
 
-    /** Makes the message with a number. */
+    /** Creates the messages to send. */
     @FunctionalInterface
     public interface Recipe {
-        /** From 0 on. */
+        /** Creates the message with this number, counted from 0. */
         Message make(Session session, long number) throws JMSException;
     }
 
     /**
      * Sends messages in transactions.
      *
-     * @param samples how many ids are wanted
-     * @return the ids of so many, spread evenly
+     * @param samples the number of message ids to return
+     * @return the ids of that many evenly spaced messages
      */
     public static List<String> fill(Connector connector, Place place, Recipe recipe, long count, int samples)
             throws JMSException {

@@ -4,26 +4,26 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
 
-/** One transaction after the other on a session. Used by the thread of the session. */
+/** Begins and commits successive local or XA transactions on a session. Confined to the session's thread. */
 interface Transaction {
-    /** What is sent and received from now on belongs to the next one. */
+    /** Starts a transaction for the following sends and receives. */
     void begin() throws JMSException;
 
-    /** Returns when all of it has taken effect. */
+    /** Blocks until the transaction is committed. */
     void commit() throws JMSException;
 
-    /** Those that a session offers; in one that is not transacted they must not be used. */
+    /** Returns the kind that fits the session. The result must not be used if the session is not transacted. */
     static Transaction of(Session session) {
         return session instanceof XASession xaSession
                 ? new BranchTransaction(xaSession.getXAResource())
                 : new Local(session);
     }
 
-    /** The session begins the next one by itself. */
+    /** Local transactions, which the session starts implicitly. */
     record Local(Session session) implements Transaction {
         @Override
         public void begin() {
-            // It has begun with the end of the one before.
+            // The session started this transaction when the previous one ended.
         }
 
         @Override

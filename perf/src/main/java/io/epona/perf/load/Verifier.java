@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Compares what was sent with what was received, when all have ended. */
+/** Compares the sent messages with the received ones after all clients have stopped. */
 final class Verifier {
     private static final int EXAMPLE_LIMIT = 5;
 
@@ -26,9 +26,9 @@ final class Verifier {
         plan = new MessagePlan(workload);
     }
 
-    /** @param errors what went wrong in the threads of producers and consumers */
+    /** @param errors failures in producer and consumer threads */
     Verification verify(List<String> errors) {
-        // Consumers of queues share one copy of every message; each subscriber of a topic has a copy to itself.
+        // Queue consumers share one copy of each message; each topic subscriber gets its own copy.
         if (workload.places().isTopic()) {
             received.forEach(receipts -> verifyCopy(List.of(receipts)));
         } else {

@@ -2,13 +2,13 @@ package io.epona.perf.load;
 
 import org.HdrHistogram.Histogram;
 
-/** Hears how a run goes. Called by the thread of the run, which it must not hold up. */
+/** Receives the progress of a run. Called on the run's thread, and must not block. */
 @FunctionalInterface
 public interface Watcher {
-    /** About a second has passed. */
+    /** Called about once per second. */
     void onTick(Tick tick);
 
-    /** What the producers and consumers are at. */
+    /** The phase of a run. */
     enum Stage {
         WARM_UP,
         MEASURING,
@@ -16,15 +16,15 @@ public interface Watcher {
     }
 
     /**
-     * What happened since the last tick.
+     * Progress since the last tick.
      *
-     * @param stage where the run is
+     * @param stage the current phase
      * @param elapsedMs milliseconds since the first message
-     * @param sentPerS messages confirmed a second
-     * @param receivedPerS messages received a second
-     * @param underway messages confirmed and not yet received
-     * @param sends latencies of sends, in nanoseconds; valid during the call
-     * @param deliveries latencies from end to end, likewise
+     * @param sentPerS messages confirmed per second
+     * @param receivedPerS messages received per second
+     * @param underway messages confirmed but not yet received
+     * @param sends send latencies in nanoseconds; valid only during the call
+     * @param deliveries end-to-end latencies in nanoseconds; valid only during the call
      */
     record Tick(
             Stage stage,

@@ -7,7 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Sends with a CompletionListener as long as fewer than so many messages are unconfirmed. */
+/** Sends asynchronously with a CompletionListener, with a limit on unconfirmed messages. */
 final class WindowSender implements Sender {
     private static final long FINISH_LIMIT_S = 30;
 

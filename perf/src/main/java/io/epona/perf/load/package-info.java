@@ -1,6 +1,6 @@
 /**
- * One run against one provider: producers and consumers, their pace, what they measured, and whether every message arrived
- * once and in order. {@link io.epona.perf.load.LoadRun} starts it all and waits for it; each producer and consumer has a
- * thread and a connection of its own. Nothing here knows a provider: all goes through {@code jakarta.jms}.
+ * The load generator: producers, consumers, send schedules, latency recording, and verification that every message
+ * arrived once and in order. {@link io.epona.perf.load.LoadRun} coordinates a run; each producer and consumer has its
+ * own thread and connection. The package is provider-neutral and uses only {@code jakarta.jms}.
  */
 package io.epona.perf.load;

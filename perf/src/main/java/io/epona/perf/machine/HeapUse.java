@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Tells how much of its heap another JVM needs, through the JDK's {@code jcmd}. */
+/** Measures the live heap of another JVM with the JDK's {@code jcmd}. */
 public final class HeapUse {
     private HeapUse() {}
 
     /**
-     * Bytes of all objects that are reachable; the other JVM collects its garbage for it.
+     * Returns the bytes of all reachable objects. Triggers a full GC in the other JVM.
      *
-     * @throws IOException if it cannot be asked
+     * @throws IOException if {@code jcmd} fails
      */
     public static long liveBytes(long pid) throws IOException {
         Process process = new ProcessBuilder(
@@ -31,6 +31,6 @@ public final class HeapUse {
                 .filter(line -> line.startsWith("Total"))
                 .mapToLong(line -> Long.parseLong(line.strip().split("\\s+")[2]))
                 .findFirst()
-                .orElseThrow(() -> new IOException("jcmd told no total: output=" + histogram));
+                .orElseThrow(() -> new IOException("jcmd reported no total: output=" + histogram));
     }
 }

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * What this machine can do at best, without any broker: what a durable send cannot be quicker than. Every measurement runs
- * for about the given time after a short warm-up, on the calling thread and at most one more.
+ * Measures the machine's disk and loopback performance without a broker, which bounds what any broker can achieve. Each
+ * measurement runs for about the given time after a short warm-up, on the calling thread and at most one more.
  */
 public final class Limits {
     private static final int BLOCK_LENGTH = 1 << 20;
@@ -33,15 +33,15 @@ public final class Limits {
     private final long spanNs;
     private final double intervalNs;
 
-    /** @param directory where files are written, and deleted again */
+    /** @param directory directory for temporary files */
     public Limits(Path directory, long spanMs) {
         this(directory, spanMs, 0);
     }
 
     /**
-     * For latencies at a rate: a machine that has nothing to do in between takes longer to wake up.
+     * Measures latencies at a fixed rate. A machine that idles between operations takes longer to wake up.
      *
-     * @param ratePerS how often a second each thing is done; 0: again at once
+     * @param ratePerS operations per second; 0: back to back
      */
     public Limits(Path directory, long spanMs, double ratePerS) {
         this.directory = directory;
@@ -53,21 +53,24 @@ public final class Limits {
         void run() throws IOException;
     }
 
-    /** Latencies of writing {@code length} bytes to a file of zeros that is long enough already, and {@code fdatasync}. */
+    /** Latencies of writing {@code length} bytes to a zero-filled file, followed by {@code fdatasync}. */
     public Histogram sync(int length) throws IOException {
         try (SyncedFile file = SyncedFile.create(directory, length)) {
             return measure(file::write);
         }
     }
 
-    /** The same where nothing was written yet, as in a log that grows: the file system has to find room, and note that. */
+    /**
+     * As {@link #sync}, but in a sparse file, as in a growing log: the file system must also allocate blocks and
+     * persist that metadata.
+     */
     public Histogram syncNew(int length) throws IOException {
         try (SyncedFile file = SyncedFile.createHole(directory, length)) {
             return measure(file::write);
         }
     }
 
-    /** Bytes a second of writing a file in blocks of a mebibyte, one sync at the end included. */
+    /** Bytes per second when writing a file in 1 MiB blocks, including one fsync at the end. */
     public double sequentialBytesPerS() throws IOException {
         Path file = Files.createTempFile(directory, "perf-write", ".tmp");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -84,12 +87,12 @@ public final class Limits {
         }
     }
 
-    /** Latencies of sending a kibibyte over loopback TCP to a thread that answers with one; both block in reads. */
+    /** Round-trip latencies of 1 KiB over loopback TCP to an echo thread. Both sides use blocking reads. */
     public Histogram loopback() throws IOException {
         return loopback(() -> {});
     }
 
-    /** The same if the answer waits until the kibibyte is durable: what a broker takes that does nothing else. */
+    /** As {@link #loopback}, with an fsync before each response: the minimum latency of a durable send. */
     public Histogram durableLoopback() throws IOException {
         try (SyncedFile file = SyncedFile.create(directory, MESSAGE_LENGTH)) {
             return loopback(file::write);
@@ -117,7 +120,7 @@ public final class Limits {
         }
     }
 
-    /** As {@link #loopback}, over two pipes: what waking another thread and back costs by itself. */
+    /** As {@link #loopback}, over two pipes: the cost of the two thread wake-ups alone. */
     public Histogram pipe() throws IOException {
         Pipe there = Pipe.open();
         Pipe back = Pipe.open();
@@ -177,7 +180,7 @@ public final class Limits {
                             socket.getOutputStream().write(message);
                         }
                     } catch (IOException e) {
-                        // The other side sees the connection end, and says so.
+                        // The measuring thread sees the closed connection and reports it.
                     }
                 },
                 "perf-echo");
@@ -197,7 +200,7 @@ public final class Limits {
                 }
             }
         } catch (IOException e) {
-            // The other side has seen the same and says so.
+            // The measuring thread sees the closed pipe and reports it.
         }
     }
 

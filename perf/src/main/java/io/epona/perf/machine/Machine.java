@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Says what machine, kernel, JDK and commit a result is from. */
+/** Describes the hardware, kernel, JDK and commit for a result file. */
 public final class Machine {
     private static final long COMMAND_LIMIT_S = 5;
 
     private Machine() {}
 
-    /** @param directory where the broker's files are to lie: its file system is described */
+    /** @param directory the broker's data directory, whose file system is described */
     public static Map<String, Object> describe(Path directory) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("cpu", fieldOf("/proc/cpuinfo", "model name"));
@@ -36,7 +36,7 @@ public final class Machine {
         return map;
     }
 
-    /** The commit of the sources that this was built from, with a mark if they have changed since. */
+    /** The commit of the checkout, marked if there are uncommitted changes. */
     private static String commit() {
         Path code = codeLocation();
         String commit = output("git", "-C", directoryOf(code), "rev-parse", "--short=12", "HEAD");
@@ -73,7 +73,7 @@ public final class Machine {
             String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return process.waitFor(COMMAND_LIMIT_S, TimeUnit.SECONDS) && process.exitValue() == 0 ? text.strip() : "";
         } catch (IOException e) {
-            // Without git the result does not say the commit.
+            // Without git, the commit is unknown.
             return "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

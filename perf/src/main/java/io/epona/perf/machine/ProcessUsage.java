@@ -6,24 +6,24 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a process has used so far, from {@code /proc}.
+ * The resource usage of a process, read from {@code /proc}.
  *
- * @param atNs when it was read
- * @param cpuNs CPU time
- * @param residentBytes memory
+ * @param atNs time of the reading
+ * @param cpuNs total CPU time so far
+ * @param residentBytes resident memory
  */
 public record ProcessUsage(long atNs, long cpuNs, long residentBytes) {
-    /** Nanoseconds of a clock tick; Linux has reported 100 a second to programs on every machine for decades. */
+    /** Nanoseconds per clock tick. Linux reports 100 ticks per second to user space (USER_HZ). */
     private static final long TICK_NS = 10_000_000;
 
     private static final int UTIME = 11;
     private static final int STIME = 12;
     private static final int KIBI = 1024;
 
-    /** @throws IOException if the process has ended, or this system has no {@code /proc} */
+    /** @throws IOException if the process has exited, or this system has no {@code /proc} */
     public static ProcessUsage of(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-        // The second field is the name in parentheses and may hold anything.
+        // The second field is the name in parentheses and may contain any character.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         long ticks = Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME]);
         List<String> status = Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"));

@@ -5,19 +5,19 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 
-/** Reads the wall clock, to say when a run was. */
+/** Wall-clock timestamps for results and file names. */
 public final class RunClock {
     private static final DateTimeFormatter FILE_NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private RunClock() {}
 
-    /** Now, to the second, in UTC. */
+    /** The current time in UTC, to the second. */
     public static String timestamp() {
         return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** Now, as part of a file name. */
+    /** The current time, formatted for a file name. */
     public static String fileStamp() {
         return FILE_NAME.format(Instant.now());
     }

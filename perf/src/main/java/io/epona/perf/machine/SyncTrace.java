@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Counts the system calls of another process that make data durable, with {@code strace}. Used by one thread. */
+/** Counts another process's write and sync system calls with {@code strace}. Not thread-safe. */
 public final class SyncTrace implements AutoCloseable {
     private static final String CALLS =
             "fdatasync,fsync,sync_file_range,msync,io_submit,io_uring_enter,pwrite64,pwritev,write,writev";
@@ -32,8 +32,8 @@ public final class SyncTrace implements AutoCloseable {
     /**
      * Attaches to a process and all its threads.
      *
-     * @param directory where the counts are written in between
-     * @throws IOException if strace is not installed, or may not trace
+     * @param directory directory for strace's temporary output
+     * @throws IOException if strace is not installed or not permitted to attach
      */
     public static SyncTrace start(long pid, Path directory) throws IOException {
         Path output = Files.createTempFile(directory, "perf-strace", ".txt");
@@ -64,12 +64,14 @@ public final class SyncTrace implements AutoCloseable {
         // Only an interrupt makes strace write its table.
         new ProcessBuilder("kill", "-INT", Long.toString(strace.pid())).start().waitFor();
         if (!strace.waitFor(LIMIT_S, TimeUnit.SECONDS)) {
-            throw new IOException("strace did not end: pid=" + strace.pid());
+            throw new IOException("strace did not exit: pid=" + strace.pid());
         }
         return counts(Files.readAllLines(output, StandardCharsets.UTF_8));
     }
 
-    /** Lines of share, seconds, microseconds a call, calls, errors if any, name. */
+    /**
+     * Parses strace's summary. The columns are percent, seconds, microseconds per call, calls, errors (optional), name.
+     */
     static Map<String, Long> counts(List<String> lines) {
         Map<String, Long> counts = new TreeMap<>();
         for (String line : lines) {

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A file that is written block by block, each of them synced. Deleted when closed. For one thread. */
+/** A temporary file that is fsynced after each block, and deleted on close. Not thread-safe. */
 final class SyncedFile implements AutoCloseable {
     private static final int LENGTH = 16 << 20;
     private static final int FILL_LENGTH = 1 << 20;
@@ -26,7 +26,7 @@ final class SyncedFile implements AutoCloseable {
         block = ByteBuffer.allocateDirect(blockLength);
     }
 
-    /** Zeros, which are written over. */
+    /** Creates a zero-filled file, so that writes overwrite allocated blocks. */
     static SyncedFile create(Path directory, int blockLength) throws IOException {
         SyncedFile created = new SyncedFile(directory, blockLength, false);
         try {
@@ -38,7 +38,7 @@ final class SyncedFile implements AutoCloseable {
         }
     }
 
-    /** A file that takes room on the disk only as it is written. */
+    /** Creates a sparse file, so that writes allocate blocks. */
     static SyncedFile createHole(Path directory, int blockLength) throws IOException {
         return new SyncedFile(directory, blockLength, true);
     }
@@ -51,7 +51,7 @@ final class SyncedFile implements AutoCloseable {
         channel.force(true);
     }
 
-    /** Returns when the next block is durable. */
+    /** Writes the next block and returns once it is durable. */
     void write() throws IOException {
         if (isHole && position < block.capacity()) {
             channel.truncate(0).write(ByteBuffer.allocate(1), HOLE_LENGTH - 1);

@@ -1,5 +1,5 @@
 /**
- * The machine that a run is measured on: what it is, what its disk and its loopback interface can do at best, and what a
- * process uses of it. Reads {@code /proc} where there is one.
+ * Probes of the benchmark machine: its description, its disk and loopback limits, and the resource usage of processes.
+ * Reads {@code /proc} where available.
  */
 package io.epona.perf.machine;

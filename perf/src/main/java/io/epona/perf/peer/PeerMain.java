@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Starts a broker from the jars on the class path and ends when standard input does, so that it never outlives the harness:
- * {@code artemis broker.xml}, {@code classic broker:(…)}, or {@code main class argument…}.
+ * Starts a third-party broker from the class path, and exits when standard input closes so that it never outlives the
+ * harness. Arguments: {@code artemis broker.xml}, {@code classic broker:(…)}, or {@code main class argument…}.
  */
 public final class PeerMain {
     private PeerMain() {}
@@ -48,15 +48,15 @@ public final class PeerMain {
                 () -> {
                     try {
                         while (System.in.read() >= 0) {
-                            // Nothing is expected but the end.
+                            // Discard input until end of stream.
                         }
                     } catch (IOException e) {
-                        // As good as its end.
+                        // Treat a read error as end of stream.
                     }
                     Runtime.getRuntime().halt(0);
                 },
                 "end-with-stdin");
-        // Not a daemon: some brokers have daemon threads only and leave it to their main class to stay.
+        // Not a daemon: some brokers have only daemon threads and rely on their main class to keep the JVM alive.
         thread.start();
     }
 }

@@ -1,2 +1,2 @@
-/** What runs in the processes of brokers that have no main class of their own. Knows them by name alone. */
+/** The main class for the processes of third-party brokers. It uses reflection, so there is no dependency on them. */
 package io.epona.perf.peer;

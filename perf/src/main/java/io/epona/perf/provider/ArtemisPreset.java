@@ -8,12 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** ActiveMQ Artemis with the settings that its {@code artemis create} writes, and some that make it faster. */
+/** ActiveMQ Artemis with the settings that {@code artemis create} generates, and tuned variants. */
 final class ArtemisPreset implements Preset {
-    /** Without a window its client takes asynchronous sends for confirmed before the broker has answered. */
+    /** Without a confirmation window, the client confirms asynchronous sends before the broker responds. */
     private static final String CLUSTER_OPTIONS = "?ha=true&reconnectAttempts=-1&confirmationWindowSize=10485760";
 
-    /** Says that a backup has all that the primary has. */
+    /** The log code with which a backup reports that it is in sync with the primary. */
     private static final String IN_STEP = "AMQ221024";
 
     /** The options that {@code artemis create} writes to artemis.profile. */
@@ -32,17 +32,17 @@ final class ArtemisPreset implements Preset {
 
     private final Variant variant;
 
-    /** How it writes its journal. */
+    /** The journal configuration. */
     enum Variant {
-        /** As created: NIO, and a buffer timeout that follows from the speed of the disk. */
+        /** The generated defaults: NIO, with a buffer timeout calibrated to the disk. */
         CREATED("artemis", "NIO", "1", "2.56.0"),
-        /** NIO, and a buffer that is written at once; the best found on the reference machine. */
+        /** NIO with an immediate buffer flush; the fastest variant on the reference machine. */
         BEST("artemis-best", "NIO", "1", "2.56.0"),
-        /** As created where libaio is installed. */
+        /** The generated defaults where libaio is installed. */
         AIO("artemis-aio", "ASYNCIO", "4096", "2.56.0"),
-        /** With libaio, and a buffer that is written at once. */
+        /** libaio with an immediate buffer flush. */
         AIO_BEST("artemis-aio-best", "ASYNCIO", "4096", "2.56.0"),
-        /** As {@link #BEST}, with a backup that has each message before it is confirmed. */
+        /** As {@link #BEST}, with synchronous replication to a backup. */
         REPLICATED("artemis-replicated", "NIO", "1", "2.57.0");
 
         private final String label;
@@ -73,8 +73,8 @@ final class ArtemisPreset implements Preset {
 
     @Override
     public String description() {
-        String timeout = variant.isImmediate() ? "buffer timeout 1 µs" : "buffer timeout as `artemis create` finds it";
-        return "ActiveMQ Artemis " + variant.version + " as created: journal " + variant.journal + ", datasync, "
+        String timeout = variant.isImmediate() ? "buffer timeout 1 µs" : "buffer timeout calibrated as by `artemis create`";
+        return "ActiveMQ Artemis " + variant.version + " with generated settings: journal " + variant.journal + ", datasync, "
                 + timeout + (isReplicated() ? ", with a replicating backup" : "");
     }
 
@@ -143,7 +143,7 @@ final class ArtemisPreset implements Preset {
         return Launch.peer(JVM, jars(), "artemis", configuration.toString());
     }
 
-    /** What the two brokers have besides. */
+    /** The additional configuration of a replicated pair. */
     private static String replication(String role, int ownPort, int otherPort) {
         return String.join(
                 "\n",
@@ -157,7 +157,7 @@ final class ArtemisPreset implements Preset {
                 "<ha-policy><replication><" + role + "/></replication></ha-policy>");
     }
 
-    /** What {@code artemis create} does: it sets the timeout to the time that the disk takes for a synced block. */
+    /** Calibrates the timeout as {@code artemis create} does: the time to write and sync one block. */
     private static long syncNs(Path directory) throws IOException {
         return new Limits(directory, CALIBRATION_MS).sync(BLOCK_LENGTH).getValueAtPercentile(MEDIAN);
     }

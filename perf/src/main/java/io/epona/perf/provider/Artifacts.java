@@ -13,17 +13,17 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Artifacts of Maven's repositories and what they depend on, copied once to a directory of their own below {@code
- * ~/.cache/epona-perf} (or the system property {@code epona.perf.cache}) by Maven itself.
+ * Maven artifacts and their dependencies, downloaded once by Maven to a directory under {@code ~/.cache/epona-perf} (or
+ * the system property {@code epona.perf.cache}).
  *
- * @param name name of the directory; with the version, so that another version is fetched anew
+ * @param name directory name; includes the version, so that a new version is downloaded again
  * @param coordinates {@code group:artifact:version} or {@code group:artifact:version:type}
  */
 record Artifacts(String name, List<String> coordinates) {
     private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
     private static final long FETCH_LIMIT_MINUTES = 10;
 
-    /** The files, fetched if they are not there. */
+    /** Returns the files, downloading them if necessary. */
     List<Path> files() throws ProviderException {
         Path directory = cache().resolve(name);
         Path files = directory.resolve("lib");
@@ -39,7 +39,7 @@ record Artifacts(String name, List<String> coordinates) {
         }
     }
 
-    /** The directory that the one file, a zip archive, was unpacked to; unpacked if it is not there. */
+    /** Returns the directory with the contents of the only file, a zip archive, unpacking it if necessary. */
     Path unpacked() throws ProviderException {
         Path archive = files().get(0);
         Path target = cache().resolve(name).resolve("unpacked");
@@ -55,7 +55,7 @@ record Artifacts(String name, List<String> coordinates) {
         }
     }
 
-    /** The jars of a directory. */
+    /** The files in a directory, sorted. */
     static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
@@ -115,7 +115,7 @@ record Artifacts(String name, List<String> coordinates) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = target.resolve(entry.getName()).normalize();
                 if (!file.startsWith(target)) {
-                    throw new IOException("archive reaches out of its directory: entry=" + entry.getName());
+                    throw new IOException("archive entry is outside the target directory: entry=" + entry.getName());
                 }
                 if (entry.isDirectory()) {
                     Files.createDirectories(file);

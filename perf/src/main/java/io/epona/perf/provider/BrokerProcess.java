@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A broker in a process of its own, or in one for each of its nodes, which end with this one. Used by one thread. */
+/**
+ * A broker that runs as a child process, or as one per cluster node. The children exit with this process. Not
+ * thread-safe.
+ */
 public final class BrokerProcess implements AutoCloseable {
     private static final long START_LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long STOP_LIMIT_S = 20;
@@ -25,7 +28,7 @@ public final class BrokerProcess implements AutoCloseable {
     private static final int CONNECT_LIMIT_MS = 1_000;
     private static final int LOG_LINES = 5;
 
-    /** Of a broker that has failed, with what it says about the cause. */
+    /** Log lines reported for a crashed broker; enough to include the cause. */
     private static final int FAILURE_LINES = 60;
 
     private static final int KILLED = 137;
@@ -49,13 +52,13 @@ public final class BrokerProcess implements AutoCloseable {
     /**
      * Starts an empty broker and waits until a client can connect.
      *
-     * @param directory an empty directory for its files
-     * @throws ProviderException with the end of its output, if it does not start
+     * @param directory an empty data directory
+     * @throws ProviderException with the tail of the broker's output, if it does not start
      */
     public static BrokerProcess start(Preset preset, Path directory) throws ProviderException, IOException {
         int port = FreePort.find(preset.portCount());
         Launch launch = preset.launch(directory, port);
-        // Made first, so that the time to connect is the broker's and not that of loading the client.
+        // Create the factory first, so that the startup time excludes loading the client.
         FactorySpec factory = preset.factory(preset.url(port));
         ConnectionFactory connections = factory.create();
         long startNs = System.nanoTime();
@@ -94,14 +97,14 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /** The node that listens for clients, -1 if none does. */
+    /** The node that accepts clients, or -1 if none does. */
     private int serving() {
         for (int node = 0; node < nodes.size(); node++) {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + node), CONNECT_LIMIT_MS);
                 return node;
             } catch (IOException e) {
-                // Another one may.
+                // Try the next node.
             }
         }
         return -1;
@@ -116,15 +119,15 @@ public final class BrokerProcess implements AutoCloseable {
         return false;
     }
 
-    /** How many processes it has. */
+    /** The number of broker processes. */
     public int nodeCount() {
         return nodes.size();
     }
 
     /**
-     * Kills the node that serves.
+     * Kills the node that accepts clients.
      *
-     * @return its number, -1 if there was none
+     * @return its index, or -1 if there was none
      */
     public int killServing() {
         int node = serving();
@@ -134,7 +137,7 @@ public final class BrokerProcess implements AutoCloseable {
         return node;
     }
 
-    /** Starts a node again that was killed. */
+    /** Restarts a killed node. */
     public void revive(int node) throws IOException {
         nodes.set(node, startNode(node));
     }
@@ -181,17 +184,17 @@ public final class BrokerProcess implements AutoCloseable {
         return readyMs;
     }
 
-    /** The id of its process; of the first one if it has several. */
+    /** The process id of the broker, or of its first node. */
     public long pid() {
         return nodes.get(0).pid();
     }
 
-    /** How to connect to it. */
+    /** The specification of a connection factory for this broker. */
     public FactorySpec factory() {
         return factory;
     }
 
-    /** What its processes have used so far, all together. */
+    /** The total resource usage of all nodes so far. */
     public ProcessUsage usage() throws IOException {
         ProcessUsage sum = new ProcessUsage(System.nanoTime(), 0, 0);
         for (Process node : nodes) {
@@ -202,7 +205,7 @@ public final class BrokerProcess implements AutoCloseable {
         return sum;
     }
 
-    /** What was started, for the result file. */
+    /** Describes the broker for the result file. */
     public Map<String, Object> describe() {
         Map<String, Object> map = new LinkedHashMap<>(factory.describe());
         map.put("preset", preset.name());
@@ -212,22 +215,22 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /**
-     * Stops it; its processes have ended on return.
+     * Stops the broker and waits for its processes to exit.
      *
-     * @throws IllegalStateException with the end of its output, if it had ended by itself
+     * @throws IllegalStateException with the tail of the broker's output, if it had exited unexpectedly
      */
     @Override
     public void close() {
         boolean hasFailed = nodes.stream().anyMatch(node -> !node.isAlive() && node.exitValue() != KILLED);
         stop();
         if (hasFailed) {
-            throw new IllegalStateException("broker ended by itself: provider=" + preset.name() + " output="
+            throw new IllegalStateException("broker exited unexpectedly: provider=" + preset.name() + " output="
                     + lastOutput(FAILURE_LINES, System.lineSeparator()));
         }
     }
 
     private void stop() {
-        // Through the handle, because the process's own method also closes the streams.
+        // Use the handle, because Process.destroy() also closes the streams.
         nodes.forEach(node -> node.toHandle().destroy());
         try {
             for (Process node : nodes) {

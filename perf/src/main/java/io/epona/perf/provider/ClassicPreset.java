@@ -16,7 +16,7 @@ final class ClassicPreset implements Preset {
                     "org.apache.activemq:activemq-kahadb-store:" + VERSION,
                     "org.slf4j:slf4j-simple:2.0.17"));
 
-    /** The memory that its start script gives it. */
+    /** The heap sizes from its start script. */
     private static final List<String> JVM =
             List.of("-Xms64M", "-Xmx1G", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
 

@@ -3,9 +3,9 @@ package io.epona.perf.provider;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 
-/** Where clients get their connections: a ConnectionFactory, or an XAConnectionFactory. For several threads. */
+/** Creates connections from a ConnectionFactory or an XAConnectionFactory. Thread-safe. */
 @FunctionalInterface
 public interface Connector {
-    /** A new connection; one from an XAConnectionFactory is an XAConnection. */
+    /** Returns a new connection, which is an XAConnection if the factory is an XAConnectionFactory. */
     Connection connect() throws JMSException;
 }

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One client's way to a broker through this process, which can be cut and mended. Thread-safe. */
+/** An in-process TCP proxy between one client and the broker that can simulate an outage. Thread-safe. */
 final class Detour implements AutoCloseable {
     private static final int BUFFER_LENGTH = 64 * 1024;
     private static final int BACKLOG = 50;
@@ -30,13 +30,13 @@ final class Detour implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** Ends the client's connections, and each new one at once. */
+    /** Closes the client's connections, and closes new ones as soon as they arrive. */
     void cut() {
         isCut = true;
         open.forEach(Detour::end);
     }
 
-    /** The client's next attempt to connect succeeds. */
+    /** Accepts connections again. */
     void mend() {
         isCut = false;
     }
@@ -52,7 +52,7 @@ final class Detour implements AutoCloseable {
             try {
                 connect(server.accept());
             } catch (IOException e) {
-                // The detour is closed, which ends the loop, or the broker is not there, which its client notices.
+                // Either the proxy is closed, which ends the loop, or the broker is down, which the client notices.
                 continue;
             }
         }
@@ -70,7 +70,7 @@ final class Detour implements AutoCloseable {
             forget(client, onward);
             throw e;
         }
-        // Looked at after both are known: a cut either finds them there or is seen here.
+        // Check after registering both sockets: a concurrent cut either closes them or is seen here.
         if (isCut) {
             forget(client, onward);
             return;
@@ -88,7 +88,7 @@ final class Detour implements AutoCloseable {
                 out.write(buffer, 0, length);
             }
         } catch (IOException e) {
-            // Cut, or one side has gone: the other is to go as well.
+            // The connection was cut or one side closed it. Close the other side too.
         } finally {
             forget(from, to);
         }

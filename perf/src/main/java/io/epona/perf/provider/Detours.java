@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Connections that can be cut one by one. Each has a factory of its own, since clients may share a socket between connections
- * to one address. Used by one thread.
+ * Creates connections that each pass through their own proxy and can be cut individually. Each has its own factory,
+ * because a client may share one socket among connections to the same address. Not thread-safe.
  */
 public final class Detours implements Connector, AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("(?<=//)(\\[[^]]+]|[^/:?,]+):(\\d+)");
@@ -25,7 +25,7 @@ public final class Detours implements Connector, AutoCloseable {
         Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
         if (!matcher.find()) {
             throw new ProviderException(
-                    "connections can be cut only where the URL has a host and a port: url=" + spec.url());
+                    "cutting connections requires a URL with a host and a port: url=" + spec.url());
         }
         broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
     }
@@ -38,13 +38,13 @@ public final class Detours implements Connector, AutoCloseable {
             String url = ADDRESS.matcher(spec.url()).replaceFirst("127.0.0.1:" + detour.port());
             return spec.withUrl(url).create().createConnection();
         } catch (IOException | ProviderException e) {
-            JMSException failed = new JMSException("no connection by a detour: broker=" + broker + " problem=" + e);
+            JMSException failed = new JMSException("cannot connect through proxy: broker=" + broker + " problem=" + e);
             failed.initCause(e);
             throw failed;
         }
     }
 
-    /** How many connections there are. */
+    /** The number of connections. */
     public int count() {
         return detours.size();
     }
@@ -54,7 +54,7 @@ public final class Detours implements Connector, AutoCloseable {
         detours.get(index).cut();
     }
 
-    /** Lets all reach the broker again. */
+    /** Lets all connections reach the broker again. */
     public void mend() {
         detours.forEach(Detour::mend);
     }

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three nodes of Epona that are one broker, all on this machine. */
+/** A three-node Epona cluster on this machine. */
 final class EponaClusterPreset implements Preset {
     private static final int NODES = 3;
-    /** Each node takes so many in a row for the others. */
+    /** Consecutive ports that each node uses for cluster traffic. */
     private static final int MEMBER_PORTS = 5;
 
-    /** What its launcher gives a node, whose agreement reaches into the JDK. */
+    /** JVM flags that the launcher passes to a cluster node, because Aeron uses JDK internals. */
     private static final List<String> FLAGS = List.of(
             "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED");
 
@@ -43,7 +43,7 @@ final class EponaClusterPreset implements Preset {
         return "epona://" + hosts(port, 1);
     }
 
-    /** One for each node, whose ports lie so far apart. */
+    /** One address per node, with ports {@code distance} apart. */
     private static String hosts(int port, int distance) {
         return IntStream.range(0, NODES)
                 .mapToObj(node -> "127.0.0.1:" + (port + node * distance))

@@ -15,14 +15,14 @@ final class EponaPreset implements Preset {
     /** Set by the launcher: Epona's class path, {@code directory/*} for all jars of a directory. */
     private static final String JARS = "epona.perf.jars";
 
-    /** Set by the launcher: the option with which it starts Epona's JVM. */
+    /** Set by the launcher: the JVM option with which it starts Epona. */
     private static final String OPTIONS = "epona.perf.options";
 
     private static final String SERVER = "jms-provider/server/target";
 
     private final Map<String, String> settings;
 
-    /** With the usual settings. */
+    /** Uses the default settings. */
     EponaPreset() {
         this(Map.of());
     }
@@ -59,7 +59,7 @@ final class EponaPreset implements Preset {
         return jars;
     }
 
-    /** What the build has made in the checkout that this class is in. */
+    /** The server's class path in the build output of the checkout that contains this class. */
     private static String builtBeside() throws ProviderException {
         for (Path up = Machine.codeLocation(); up != null; up = up.getParent()) {
             Path server = up.resolve(SERVER);
@@ -67,7 +67,7 @@ final class EponaPreset implements Preset {
                 return server.resolve("classes") + File.pathSeparator + server.resolve("lib") + "/*";
             }
         }
-        throw new ProviderException("Epona's jars not found, build it or say where they are with -D" + JARS
+        throw new ProviderException("Epona's jars not found; build Epona or specify them with -D" + JARS
                 + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + Machine.codeLocation());
     }
 
@@ -86,7 +86,7 @@ final class EponaPreset implements Preset {
         return "io.epona.jms.EponaXAConnectionFactory";
     }
 
-    /** @param further by the keys of its configuration file */
+    /** @param further additional settings, by their keys in the configuration file */
     @Override
     public Preset with(Map<String, String> further) {
         return new EponaPreset(Map.copyOf(further));
@@ -109,7 +109,7 @@ final class EponaPreset implements Preset {
         return new Launch(command, described);
     }
 
-    /** What starts a broker, to which further options may be added. */
+    /** Returns the command line that starts a broker. The caller may append options. */
     List<String> command(List<String> flags, Path data, int port) throws ProviderException {
         List<String> options = new ArrayList<>(List.of(options()));
         options.addAll(flags);

@@ -15,52 +15,51 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
 /**
- * How a connection factory is made: by class name, or looked up in JNDI.
+ * Specifies how to obtain a connection factory: by class name or by JNDI lookup.
  *
- * @param jars jars of the client; none: what the harness's own class path holds
- * @param className class of the factory; with a {@code lookup} the initial context factory
- * @param url address: argument of the constructor if there is such a one, else given to a setter; in JNDI the provider URL
- * @param properties further settings: given to {@code setName(value)}, to {@code setProperty(name, value)} where there is
- *     no such setter, or put into the environment of JNDI
- * @param lookup name in JNDI; null: the factory is made by its class
+ * @param jars the client's jars; if empty, the harness's class path is used
+ * @param className the factory class or, with a {@code lookup}, the initial context factory
+ * @param url the broker address, passed to a constructor if one accepts it, otherwise to a setter; for JNDI, the
+ *     provider URL
+ * @param properties additional settings, passed to {@code setName(value)}, to {@code setProperty(name, value)} if there
+ *     is no such setter, or to the JNDI environment
+ * @param lookup the JNDI name, or null to instantiate the class
  */
 public record FactorySpec(
         List<Path> jars, String className, String url, Map<String, String> properties, String lookup) {
     private static final List<String> URL_SETTERS =
             List.of("setBrokerURL", "setUrl", "setUri", "setURI", "setRemoteURI", "setServerUrl", "setAddressList");
 
-    /** Copies what it is given. */
+    /** Makes defensive copies. */
     public FactorySpec {
         jars = List.copyOf(jars);
         properties = Map.copyOf(properties);
     }
 
-    /** A factory made by its class, with nothing but an address. */
+    /** Specifies a factory by class name and URL only. */
     public static FactorySpec of(List<Path> jars, String className, String url) {
         return new FactorySpec(jars, className, url, Map.of(), null);
     }
 
-    /** The same with another class. */
     FactorySpec withClass(String otherClassName) {
         return new FactorySpec(jars, otherClassName, url, properties, lookup);
     }
 
-    /** The same with another address. */
     FactorySpec withUrl(String otherUrl) {
         return new FactorySpec(jars, className, otherUrl, properties, lookup);
     }
 
     /**
-     * Makes the factory. The provider's class loader becomes the context class loader of this thread, and so of those that
-     * it starts.
+     * Creates the factory. The provider's class loader becomes the context class loader of this thread, and so of the
+     * threads that it starts.
      *
-     * @throws ProviderException saying what could not be found or called
+     * @throws ProviderException if the factory cannot be loaded, created or looked up
      */
     public ConnectionFactory create() throws ProviderException {
         return create(ConnectionFactory.class);
     }
 
-    /** Makes one for XA, as {@link #create()} does; what it makes need not be an ordinary factory. */
+    /** As {@link #create()}, for XA. The result need not also be a ConnectionFactory. */
     public XAConnectionFactory createXa() throws ProviderException {
         return create(XAConnectionFactory.class);
     }
@@ -78,9 +77,9 @@ public record FactorySpec(
         } catch (ClassNotFoundException | LinkageError e) {
             throw new ProviderException("class not loaded: class=" + className + " problem=" + e + " jars=" + jars, e);
         } catch (InvocationTargetException e) {
-            throw new ProviderException("factory refused: class=" + className + " problem=" + e.getCause(), e);
+            throw new ProviderException("factory threw an exception: class=" + className + " problem=" + e.getCause(), e);
         } catch (ReflectiveOperationException e) {
-            throw new ProviderException("factory cannot be made: class=" + className + " problem=" + e, e);
+            throw new ProviderException("cannot create factory: class=" + className + " problem=" + e, e);
         } catch (NamingException e) {
             throw new ProviderException("lookup failed: name=" + lookup + " problem=" + e, e);
         }
@@ -118,7 +117,7 @@ public record FactorySpec(
         try {
             return type.getConstructor(String.class);
         } catch (NoSuchMethodException e) {
-            // Then there is a setter.
+            // The caller falls back to a setter.
             return null;
         }
     }
@@ -156,7 +155,7 @@ public record FactorySpec(
         return type == boolean.class || type == Boolean.class ? Boolean.valueOf(value) : value;
     }
 
-    /** What it is, for the result file. Values of properties whose name tells of a secret are left out. */
+    /** Describes the factory for the result file. Hides the values of properties whose names suggest a secret. */
     public Map<String, Object> describe() {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("class", className);

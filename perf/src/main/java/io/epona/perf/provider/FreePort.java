@@ -9,8 +9,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Finds ports for a broker, also for datagrams. It is below the range from which systems take the local ports of outgoing connections: one that
- * polls a port of that range can be connected to itself.
+ * Finds ports that are free for both TCP and UDP. They are below the ephemeral range, because a client that polls a
+ * port in that range can connect to itself.
  */
 public final class FreePort {
     private static final int FIRST = 20_000;
@@ -20,10 +20,10 @@ public final class FreePort {
     private FreePort() {}
 
     /**
-     * Finds so many in a row.
+     * Finds consecutive free ports.
      *
-     * @return the first of them
-     * @throws IOException if none are free
+     * @return the first port
+     * @throws IOException if none are found
      */
     public static int find(int count) throws IOException {
         RandomGenerator random = RandomGenerator.getDefault();

@@ -10,23 +10,23 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * How a broker is started.
+ * Specifies how to start a broker.
  *
- * @param command its command line
- * @param settings what of its settings matters to the figures, for the result file
- * @param others command lines of further nodes of the same broker. Each node listens on a port of its own, the one after the
- *     port of the node before, and only the one that serves does
- * @param readyWords what a node's output has once all are in step; empty if they are when the first client has connected
+ * @param command the command line
+ * @param settings the settings that affect performance, for the result file
+ * @param others command lines of the other cluster nodes. Nodes have consecutive client ports, and only the leader
+ *     listens
+ * @param readyWords text that a node prints once all are in sync; empty if the first client connection implies that
  */
 record Launch(List<String> command, Map<String, Object> settings, List<List<String>> others, String readyWords) {
     private static final int FLAGS_SINCE = 24;
 
-    /** Of a broker that is one process. */
+    /** For a single-process broker. */
     Launch(List<String> command, Map<String, Object> settings) {
         this(command, settings, List.of(), "");
     }
 
-    /** One for each node. */
+    /** One command line per node. */
     List<List<String>> commands() {
         List<List<String>> commands = new ArrayList<>(List.of(command));
         commands.addAll(others);

@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Eclipse Open MQ with its file store, told to sync, which it does not by default. */
+/** Eclipse Open MQ with its file store and with fsync enabled, which is not its default. */
 final class OpenMqPreset implements Preset {
-    /** The last one that runs on JDK 17. */
+    /** The last version that runs on JDK 17. */
     static final String VERSION = "6.5.1";
 
     private static final Artifacts ARTIFACTS =
             new Artifacts("openmq-" + VERSION, List.of("org.glassfish.mq:mq-distribution:" + VERSION + ":zip"));
 
-    /** By default 192 MiB, which a backlog does not fit. */
+    /** The default heap of 192 MiB is too small for a backlog. */
     private static final List<String> JVM = List.of("-Xms192m", "-Xmx1g", "-Xss256k", "-XX:MaxGCPauseMillis=5000");
 
     private static final List<String> SETTINGS = List.of(

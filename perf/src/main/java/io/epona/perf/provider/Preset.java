@@ -5,33 +5,33 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A provider that the harness knows. Stateless. */
+/** A built-in description of a JMS provider: its jars, connection factory and broker launch. Stateless. */
 public interface Preset {
-    /** What it is called on the command line. */
+    /** The name used on the command line. */
     String name();
 
-    /** What it is, and with which settings, in a line. */
+    /** A one-line description of the provider and its settings. */
     String description();
 
-    /** The jars of client and broker; fetches them if they are not there yet. */
+    /** The client and broker jars, downloaded if necessary. */
     List<Path> jars() throws ProviderException;
 
-    /** Where a broker that was started with this port is reached. */
+    /** The URL of a broker that was started with this port. */
     String url(int port);
 
-    /** How to connect to it. */
+    /** The specification of a connection factory for the URL. */
     FactorySpec factory(String url) throws ProviderException;
 
     /**
-     * The class whose instances make connections for XA.
+     * The name of the XAConnectionFactory class.
      *
-     * @throws ProviderException if it has none
+     * @throws ProviderException if the provider does not support XA
      */
     default String xaFactoryClass() throws ProviderException {
         throw new ProviderException("provider has no XA: name=" + name());
     }
 
-    /** How many ports in a row its broker needs. */
+    /** The number of consecutive ports that the broker needs. */
     default int portCount() {
         return 1;
     }
@@ -42,9 +42,9 @@ public interface Preset {
     }
 
     /**
-     * The same with further settings of the broker that the harness starts.
+     * Returns a preset that starts the broker with these additional settings.
      *
-     * @throws ProviderException if it takes none
+     * @throws ProviderException if the preset does not support settings
      */
     default Preset with(Map<String, String> settings) throws ProviderException {
         if (settings.isEmpty()) {
@@ -54,9 +54,9 @@ public interface Preset {
     }
 
     /**
-     * How to start a broker that keeps its files in {@code directory}; writes its settings there.
+     * Writes the broker's configuration to {@code directory}, also its data directory, and returns how to start it.
      *
-     * @throws ProviderException if it has to be started by hand
+     * @throws ProviderException if the broker must be started manually
      */
     Launch launch(Path directory, int port) throws ProviderException, IOException;
 }

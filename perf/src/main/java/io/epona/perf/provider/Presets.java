@@ -4,7 +4,7 @@ import io.epona.perf.provider.ArtemisPreset.Variant;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The providers that the harness knows. */
+/** The registry of built-in provider presets. */
 public final class Presets {
     private static final List<Preset> ALL = List.of(
             new EponaPreset(),
@@ -20,12 +20,12 @@ public final class Presets {
 
     private Presets() {}
 
-    /** All of them. */
+    /** Returns all presets. */
     public static List<Preset> all() {
         return ALL;
     }
 
-    /** @throws ProviderException if there is none of this name */
+    /** @throws ProviderException if no preset has this name */
     public static Preset named(String name) throws ProviderException {
         return ALL.stream()
                 .filter(preset -> preset.name().equals(name))

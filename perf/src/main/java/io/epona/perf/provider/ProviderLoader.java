@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Loads a provider's client apart from the harness and its libraries, so that neither sees the other's versions; only
- * {@code jakarta.jms} is the harness's own.
+ * Isolates a provider's client from the harness and its libraries to avoid version conflicts. Only {@code jakarta.jms}
+ * is shared.
  */
 final class ProviderLoader extends URLClassLoader {
     private static final String SHARED = "jakarta.jms.";
@@ -23,7 +23,9 @@ final class ProviderLoader extends URLClassLoader {
         super("provider", urls(jars), ClassLoader.getPlatformClassLoader());
     }
 
-    /** The one of these jars: what has been loaded once need not be loaded again to connect to the next broker. */
+    /**
+     * Returns the cached loader for these jars, so that connecting to the next broker does not load the client again.
+     */
     static ProviderLoader of(List<Path> jars) {
         return LOADERS.computeIfAbsent(List.copyOf(jars), ProviderLoader::new);
     }

@@ -3,7 +3,7 @@ package io.epona.perf.provider;
 import java.nio.file.Path;
 import java.util.List;
 
-/** RabbitMQ through its JMS client. Its broker is no Java program: it is to be started by hand. */
+/** RabbitMQ through its JMS client. The broker is not a Java program and must be started manually. */
 final class RabbitPreset implements Preset {
     static final String VERSION = "3.5.0";
 
@@ -20,7 +20,7 @@ final class RabbitPreset implements Preset {
 
     @Override
     public String description() {
-        return "RabbitMQ through its JMS client " + VERSION + ": a broker that runs already (apt install"
+        return "RabbitMQ through its JMS client " + VERSION + ": needs a running broker (apt install"
                 + " rabbitmq-server); its JMS sends do not wait for the disk";
     }
 
@@ -46,7 +46,7 @@ final class RabbitPreset implements Preset {
 
     @Override
     public Launch launch(Path directory, int port) throws ProviderException {
-        throw new ProviderException("the harness does not start this broker, give the URL of one that runs: provider="
+        throw new ProviderException("the harness cannot start this broker; pass the URL of a running one: provider="
                 + name() + " url=" + url(0));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What runs are measured against: a broker that was started for it, or one that is there already. */
+/** The broker under test: either started by the harness or already running. */
 public final class Target implements AutoCloseable {
     private final String name;
     private final FactorySpec factory;
@@ -36,10 +36,10 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * Starts a broker of the preset on a new directory. {@link #close} stops the one and deletes the other, as does the end of
-     * this process if it is told to end.
+     * Starts the preset's broker in a new directory. {@link #close}, or a graceful shutdown of this JVM, stops the
+     * broker and deletes the directory.
      *
-     * @param parent where the directory is made
+     * @param parent the parent of the new directory
      */
     public static Target start(Preset preset, Path parent) throws ProviderException, IOException {
         Files.createDirectories(parent);
@@ -61,12 +61,12 @@ public final class Target implements AutoCloseable {
         }
     }
 
-    /** A broker of the preset that somebody else has started. */
+    /** Targets a running broker that matches a preset. */
     public static Target connect(Preset preset, FactorySpec spec) {
         return connect(preset.name(), preset, spec);
     }
 
-    /** Any broker that somebody else has started. */
+    /** Targets any running broker. */
     public static Target connect(String name, FactorySpec spec) {
         return connect(name, null, spec);
     }
@@ -77,7 +77,7 @@ public final class Target implements AutoCloseable {
         return new Target(name, spec, preset, description, null, null);
     }
 
-    /** What it is called in results. */
+    /** The name used in results. */
     public String name() {
         return name;
     }
@@ -85,8 +85,8 @@ public final class Target implements AutoCloseable {
     /**
      * Loads the client.
      *
-     * @param isXa whether for connections whose sessions have an XAResource
-     * @throws ProviderException if there is none, saying what is missing
+     * @param isXa whether to create XA connections
+     * @throws ProviderException if the client or its factory is not available
      */
     public Connector connector(boolean isXa) throws ProviderException {
         if (!isXa) {
@@ -97,7 +97,7 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * Loads the client with an option of its address, as Epona has them.
+     * Loads the client with an additional Epona URL option.
      *
      * @throws ProviderException as {@link #connector(boolean)}
      */
@@ -107,20 +107,20 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * For connections that can be cut.
+     * Returns a connector whose connections can be cut.
      *
-     * @throws ProviderException if the address does not tell where the broker is
+     * @throws ProviderException if the URL has no host and port
      */
     public Detours detours() throws ProviderException {
         return new Detours(factory);
     }
 
-    /** What it is, for the result file. */
+    /** Describes the target for the result file. */
     public Map<String, Object> describe() {
         return description;
     }
 
-    /** The process, if it was started for this. */
+    /** The broker process, if the harness started it. */
     public Optional<BrokerProcess> broker() {
         return Optional.ofNullable(broker);
     }
@@ -143,7 +143,7 @@ public final class Target implements AutoCloseable {
                 Files.delete(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("directory of the broker not deleted: directory=" + directory, e);
+            throw new UncheckedIOException("cannot delete broker directory: directory=" + directory, e);
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Where messages are sent to: how a {@code ConnectionFactory} of any provider is made, the jars it needs, and brokers that
- * are started for a run in a process of their own. {@link io.epona.perf.provider.Presets} lists the providers that the
- * harness knows; every other one is named by class or by JNDI.
+ * The providers under test: creating their {@code ConnectionFactory}, fetching their jars, and starting their brokers
+ * as child processes. {@link io.epona.perf.provider.Presets} lists the built-in providers; any other is specified by
+ * class name or JNDI name.
  */
 package io.epona.perf.provider;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Results beside each other, each with its ratio to the first. */
+/** Compares results side by side, each with its ratio to the first. */
 public final class Comparison {
     private Comparison() {}
 

@@ -2,7 +2,7 @@ package io.epona.perf.report;
 
 import java.util.Locale;
 
-/** How numbers are written, everywhere alike. */
+/** Formats numbers consistently for all reports. */
 public final class Figures {
     private static final double NS_PER_MS = 1e6;
 
@@ -13,17 +13,17 @@ public final class Figures {
         return significant(ns / NS_PER_MS);
     }
 
-    /** A rate, with separators of thousands. */
+    /** A rate, with thousands separators. */
     public static String rate(double perS) {
         return String.format(Locale.ROOT, perS < 100 ? "%.1f" : "%,.0f", perS);
     }
 
-    /** A ratio. */
+    /** A ratio, or a dash if it is not finite. */
     public static String ratio(double ratio) {
         return Double.isFinite(ratio) ? significant(ratio) : "-";
     }
 
-    /** Three digits that say something. */
+    /** A value with about three significant digits. */
     public static String significant(double value) {
         double size = Math.abs(value);
         if (size >= 100) {

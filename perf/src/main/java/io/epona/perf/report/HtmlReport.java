@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Results beside each other as one HTML page that needs no other file. */
+/** Renders a comparison of results as a self-contained HTML page. */
 public final class HtmlReport {
     private static final String HEAD = """
             <!DOCTYPE html>
@@ -24,14 +24,14 @@ public final class HtmlReport {
 
     private HtmlReport() {}
 
-    /** The page. The first result is the one that the others are compared to. */
+    /** Returns the page. The first result is the baseline. */
     public static String page(List<RunResult> results) {
         StringBuilder page = new StringBuilder(HEAD);
         results.stream()
                 .filter(result -> !result.isQuotable())
                 .forEach(result -> page.append("<p class=\"bad\">")
                         .append(Svg.escaped(
-                                result.label() + ": " + result.mark() + ": these figures are not to be quoted"))
+                                result.label() + ": " + result.mark() + ": do not quote these figures"))
                         .append("</p>\n"));
         appendTable(page, results);
         Metric.all().stream()

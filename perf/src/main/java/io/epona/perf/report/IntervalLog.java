@@ -8,17 +8,17 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
 /**
- * Writes the latencies of each second to a log that the tools around HdrHistogram read; tags: send, end-to-end, and the same
- * with warm-up- in front.
+ * Writes per-second latencies to an HdrHistogram interval log. The tags are {@code send} and {@code end-to-end},
+ * prefixed with {@code warm-up-} during warm-up.
  */
 public final class IntervalLog implements Watcher, AutoCloseable {
     private final HistogramLogWriter writer;
 
-    /** @param file is made, with the directories it lies in */
+    /** @param file the log file; it and its parent directories are created */
     public IntervalLog(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         writer = new HistogramLogWriter(file.toFile());
-        writer.outputComment("latencies in ns, from when a message was meant to be sent");
+        writer.outputComment("latencies in ns, from the intended send time");
         writer.outputLogFormatVersion();
         writer.outputLegend();
     }

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/** Prints a line a second while a run goes on. */
+/** Prints one progress line per second during a run. */
 public final class LiveLine implements Watcher {
     private static final double MEDIAN = 50;
     private static final double TAIL = 99;
@@ -13,7 +13,7 @@ public final class LiveLine implements Watcher {
 
     private final PrintWriter out;
 
-    /** @param out where to; flushed after each line */
+    /** @param out flushed after each line */
     public LiveLine(PrintWriter out) {
         this.out = out;
     }

@@ -8,14 +8,14 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * One figure of a result.
+ * A rate or latency figure that can be read from any result.
  *
- * @param name what it is called, with its unit
- * @param isRate whether more is better
- * @param value the figure in its own unit: messages a second, or nanoseconds; 0 if the result has none
+ * @param name the display name, including the unit
+ * @param isRate whether higher is better
+ * @param value reads the figure, in messages per second or nanoseconds; 0 if the result has none
  */
 public record Metric(String name, boolean isRate, ToDoubleFunction<RunResult> value) {
-    /** All that is compared. */
+    /** All metrics that a comparison shows. */
     public static List<Metric> all() {
         return Stream.of(
                         Stream.of(
@@ -37,17 +37,17 @@ public record Metric(String name, boolean isRate, ToDoubleFunction<RunResult> va
                 new Metric(name + " max, ms", false, r -> of.apply(r).maxNs()));
     }
 
-    /** The figure of a result, for a table. */
+    /** Formats this metric of a result for a table. */
     public String text(RunResult result) {
         return text(value.applyAsDouble(result));
     }
 
-    /** Such a figure, for a table. */
+    /** Formats a value of this metric for a table. */
     public String text(double figure) {
         return isRate ? Figures.rate(figure) : Figures.ms(figure);
     }
 
-    /** How many times the figure of the baseline it is; not a number if there is none. */
+    /** The ratio to the baseline's value; not finite if the baseline has none. */
     public double ratio(RunResult result, RunResult baseline) {
         return value.applyAsDouble(result) / value.applyAsDouble(baseline);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
-/** Latency by percentile, both axes logarithmic: the further to the right, the rarer. */
+/** Plots latency by percentile, with both axes logarithmic. */
 final class PercentilePlot {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 400;

@@ -3,7 +3,7 @@ package io.epona.perf.report;
 import io.epona.perf.result.RunResult;
 import java.util.List;
 
-/** Messages a second as bars. */
+/** Plots message rates as a bar chart. */
 final class RateBars {
     private static final int WIDTH = 760;
     private static final int LEFT = 170;

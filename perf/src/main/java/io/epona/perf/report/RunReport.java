@@ -4,11 +4,11 @@ import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.RunResult;
 import java.util.List;
 
-/** What a run found, for a terminal. */
+/** Formats the result of a run for a terminal. */
 public final class RunReport {
     private RunReport() {}
 
-    /** Several lines. */
+    /** Returns the multi-line report. */
     public static String text(RunResult result) {
         TextTable latencies =
                 new TextTable("latency, ms", "count", "mean", "p50", "p90", "p99", "p99.9", "p99.99", "max");
@@ -30,7 +30,7 @@ public final class RunReport {
         if (rates.isMissed()) {
             text.append("MISSED RATE: the schedule was ")
                     .append(Figures.rate(rates.targetPerS()))
-                    .append("/s; the latencies are those of a provider that could not follow\n");
+                    .append("/s; the provider could not keep up, so the latencies are not representative\n");
         }
         return text.append(latencies.text())
                 .append(result.verification().text())

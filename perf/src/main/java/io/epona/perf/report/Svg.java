@@ -3,7 +3,7 @@ package io.epona.perf.report;
 import java.util.List;
 import java.util.Locale;
 
-/** Builds an SVG picture, in the order in which it is drawn. */
+/** Builds an SVG image from elements in drawing order. */
 final class Svg {
     private static final List<String> COLOURS =
             List.of("#1f6feb", "#d9480f", "#2b8a3e", "#862e9c", "#c2255c", "#495057", "#0b7285", "#e67700");
@@ -76,7 +76,7 @@ final class Svg {
         return text + "</svg>\n";
     }
 
-    /** Text as it may stand between tags and in attributes. */
+    /** Escapes text for use in elements and attributes. */
     static String escaped(String words) {
         return words.replace("&", "&amp;")
                 .replace("<", "&lt;")

@@ -3,7 +3,7 @@ package io.epona.perf.report;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A table in columns of equal width: the first to the left, the others to the right. */
+/** A text table with aligned columns: the first left-aligned, the others right-aligned. */
 public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -26,7 +26,7 @@ public final class TextTable {
         return List.copyOf(rows);
     }
 
-    /** The lines, for a terminal. */
+    /** The table as plain text. */
     public String text() {
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {

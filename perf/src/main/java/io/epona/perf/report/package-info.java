@@ -1,5 +1,5 @@
 /**
- * Results for people: lines and tables for a terminal, HdrHistogram logs, and comparisons of runs as one HTML file that
- * needs nothing else. Takes {@link io.epona.perf.result.RunResult}s and knows nothing of JMS.
+ * Human-readable output: terminal reports, HdrHistogram logs, and self-contained HTML comparisons. Works on {@link
+ * io.epona.perf.result.RunResult}s and does not depend on JMS.
  */
 package io.epona.perf.report;

@@ -3,44 +3,44 @@ package io.epona.perf.result;
 import java.util.List;
 import java.util.Map;
 
-/** A JSON object, read with the name of what is missing or of another kind. */
+/** Typed access to a JSON object. The error for a missing or mistyped field names that field. */
 public final class Fields {
     private final String source;
     private final Map<String, Object> map;
 
-    /** @param source what it is part of, for messages */
+    /** @param source the object's origin, for error messages */
     public Fields(String source, Map<String, Object> map) {
         this.source = source;
         this.map = map;
     }
 
-    /** The object of this name. */
+    /** Returns a nested object. */
     @SuppressWarnings("unchecked")
     public Fields object(String name) {
         return new Fields(source + "." + name, (Map<String, Object>) required(name, Map.class));
     }
 
-    /** A whole number. */
+    /** Returns an integer field. */
     public long count(String name) {
         return required(name, Number.class).longValue();
     }
 
-    /** A number. */
+    /** Returns a numeric field. */
     public double number(String name) {
         return required(name, Number.class).doubleValue();
     }
 
-    /** A text. */
+    /** Returns a string field. */
     public String text(String name) {
         return required(name, String.class);
     }
 
-    /** A truth value. */
+    /** Returns a boolean field. */
     public boolean flag(String name) {
         return required(name, Boolean.class);
     }
 
-    /** A list of texts. */
+    /** Returns an array field as strings. */
     public List<String> texts(String name) {
         List<?> list = required(name, List.class);
         return list.stream().map(String::valueOf).toList();
@@ -51,7 +51,7 @@ public final class Fields {
         return map.get(name) != null;
     }
 
-    /** All of it. */
+    /** Returns the underlying map. */
     public Map<String, Object> map() {
         return map;
     }

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** JSON as maps, lists, texts, numbers, truth values and null. */
+/** Converts between JSON and maps, lists, strings, numbers, booleans and null. */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -59,10 +59,10 @@ public final class Json {
     }
 
     /**
-     * Reads an object.
+     * Parses a JSON object.
      *
-     * @param source what is read, for messages
-     * @throws IllegalArgumentException if it is no JSON, or no object
+     * @param source the text's origin, for error messages
+     * @throws IllegalArgumentException if the text is not a JSON object
      */
     @SuppressWarnings("unchecked")
     public static Map<String, Object> readObject(String source, String json) {

@@ -9,9 +9,9 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
 /**
- * Percentiles of latencies in nanoseconds, and the histogram that they are from in HdrHistogram's compressed encoding.
+ * Latency percentiles in nanoseconds, with the full histogram in HdrHistogram's compressed encoding.
  *
- * @param encoded Base64
+ * @param encoded the histogram in Base64
  */
 public record LatencySummary(
         long count,
@@ -40,7 +40,7 @@ public record LatencySummary(
                 Base64.getEncoder().encodeToString(Arrays.copyOf(buffer.array(), length)));
     }
 
-    /** The histogram. */
+    /** Decodes the histogram. */
     public Histogram histogram() {
         try {
             return Histogram.decodeFromCompressedByteBuffer(

@@ -4,19 +4,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Messages a second over the measured span.
+ * The throughput of a run over the measurement interval, in messages per second.
  *
- * @param targetPerS what the schedule asked for; 0: closed loop
- * @param sentPerS confirmed to the producers; on a schedule, of what was meant to be sent in that span
- * @param receivedPerS received by all consumers together
- * @param drainedPerS received while a backlog was drained; 0: there was none
- * @param measuredS seconds that were measured
+ * @param targetPerS the scheduled rate; 0: closed loop
+ * @param sentPerS confirmed sends; in an open loop, those whose intended send time is in the interval
+ * @param receivedPerS total of all consumers
+ * @param drainedPerS the rate at which the backlog was drained; 0: no backlog
+ * @param measuredS length of the interval in seconds
  */
 public record Rates(double targetPerS, double sentPerS, double receivedPerS, double drainedPerS, double measuredS) {
-    /** A run that stays behind its schedule by more than a hundredth has measured something else than it was asked to. */
+    /** A run more than 1% below its target rate did not measure the requested load. */
     private static final double TOLERANCE = 0.99;
 
-    /** Whether the run did not keep its schedule; its latencies are not to be quoted then. */
+    /** Whether the run missed its target rate, in which case its latencies must not be quoted. */
     public boolean isMissed() {
         return targetPerS > 0 && sentPerS < targetPerS * TOLERANCE;
     }

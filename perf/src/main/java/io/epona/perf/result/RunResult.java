@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one run found, and everything needed to repeat it.
+ * The result of one run, with everything needed to reproduce it.
  *
- * @param label what the run is called in tables and plots
- * @param startedAt when, in UTC
+ * @param label the name in tables and plots
+ * @param startedAt start time in UTC
  * @param arguments the command line
- * @param provider what was measured: jars, settings of the broker, address
- * @param workload the settings of the run
- * @param machine where it was measured
- * @param rates messages a second
- * @param sends latencies until a message was confirmed
- * @param deliveries latencies from end to end
- * @param verification whether all arrived once and in order
- * @param broker what the broker's process used, if the harness started it
+ * @param provider the provider's jars, broker settings and address
+ * @param workload the workload settings
+ * @param machine the machine description
+ * @param rates messages per second
+ * @param sends send latencies
+ * @param deliveries end-to-end latencies
+ * @param verification whether every message arrived once and in order
+ * @param broker the broker's resource usage, if the harness started it
  */
 public record RunResult(
         String label,
@@ -41,7 +41,7 @@ public record RunResult(
         return verification.isGood() && !rates.isMissed();
     }
 
-    /** Why not, in a word or two for a table; empty if they may. */
+    /** A short table label for why the figures must not be quoted; empty if they may. */
     public String mark() {
         if (!verification.isGood()) {
             return "NOT VERIFIED";
@@ -49,7 +49,7 @@ public record RunResult(
         return rates.isMissed() ? "MISSED RATE" : "";
     }
 
-    /** As an object of JSON. */
+    /** Returns the result as a JSON object. */
     public Map<String, Object> toMap() {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("format", FORMAT);
@@ -68,7 +68,7 @@ public record RunResult(
         return map;
     }
 
-    /** @throws IllegalArgumentException if the object is no result of this harness */
+    /** @throws IllegalArgumentException if the object is not a result of this harness */
     public static RunResult of(Fields fields) {
         if (!FORMAT.equals(fields.text("format"))) {
             throw new IllegalArgumentException(
@@ -93,7 +93,7 @@ public record RunResult(
         return of(new Fields(file.toString(), Json.readFile(file)));
     }
 
-    /** Writes the file, and the directories it lies in. */
+    /** Writes the result file, creating its parent directories. */
     public void writeTo(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.writeString(file, Json.write(toMap()));

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether what was sent arrived once and in order.
+ * The result of checking that every sent message arrived once and in order.
  *
- * @param sent messages handed to the provider
- * @param inDoubt of these, messages of which the provider said neither that they were sent nor that they were not
- * @param received deliveries of messages of this run
- * @param lost messages confirmed and not received, for each subscriber of a topic
- * @param doubled deliveries of what was received before
+ * @param sent messages passed to the provider
+ * @param inDoubt sent messages whose outcome is unknown
+ * @param received deliveries of this run's messages
+ * @param lost messages confirmed but not received, counted per subscriber for a topic
+ * @param doubled duplicate deliveries
  * @param reordered deliveries after a later message of the same producer, destination and priority
- * @param misrouted deliveries from another destination or to another selector than meant
- * @param damaged deliveries of another length or with another beginning than sent
+ * @param misrouted deliveries from the wrong destination or to the wrong selector
+ * @param damaged deliveries whose size or stamp differs from what was sent
  * @param foreign deliveries of messages that this run did not send
- * @param splitGroups groups that went to more than one consumer; told, but no failure, since JMS does not forbid it
- * @param examples some of the lost
- * @param errors what threw in producers and consumers
+ * @param splitGroups groups delivered to more than one consumer; reported but not a failure, since JMS allows it
+ * @param examples a sample of the lost messages
+ * @param errors exceptions in producers and consumers
  */
 public record Verification(
         long sent,
@@ -35,7 +35,7 @@ public record Verification(
         List<String> examples,
         List<String> errors) {
 
-    /** Whether nothing was lost, doubled, reordered, misrouted or damaged, and nothing threw. */
+    /** Whether no message was lost, duplicated, reordered, misrouted or corrupted, and no client failed. */
     public boolean isGood() {
         return lost + doubled + reordered + misrouted + damaged == 0 && errors.isEmpty();
     }
@@ -44,8 +44,8 @@ public record Verification(
     public String text() {
         if (isGood()) {
             String doubt = inDoubt == 0 ? "" : ", " + inDoubt + " in doubt";
-            return "verified: " + sent + " sent, " + received + " received, nothing lost, doubled or reordered" + doubt
-                    + (foreign == 0 ? "" : "; skipped " + foreign + " messages of others")
+            return "verified: " + sent + " sent, " + received + " received, nothing lost, duplicated or reordered" + doubt
+                    + (foreign == 0 ? "" : "; skipped " + foreign + " foreign messages")
                     + (splitGroups == 0 ? "" : "; " + splitGroups + " groups had several consumers");
         }
         List<String> parts = new ArrayList<>();

@@ -1,5 +1,5 @@
 /**
- * What a run found, as values and as JSON that tells everything needed to repeat it. Provider-neutral, without JMS;
- * {@link io.epona.perf.result.RunResult} is the whole.
+ * The result of a run, as values and as JSON with everything needed to reproduce it. Provider-neutral and independent
+ * of JMS. {@link io.epona.perf.result.RunResult} is the root.
  */
 package io.epona.perf.result;

@@ -4,24 +4,24 @@ import io.epona.perf.report.Figures;
 import java.util.Locale;
 
 /**
- * What a figure is to reach.
+ * A performance goal for one figure.
  *
- * @param figure its name
- * @param kind what it is compared to
- * @param bound the ratio, or for {@link Kind#AT_MOST} the figure itself
+ * @param figure the figure's name
+ * @param kind what the figure is compared with
+ * @param bound the limit on the ratio or, for {@link Kind#AT_MOST}, on the figure itself
  */
 record Goal(String figure, Kind kind, double bound) {
     /** What a figure is compared to. */
     enum Kind {
-        /** At most so many times that of the peer. */
+        /** At most a multiple of the peer's figure. */
         RATIO_AT_MOST,
-        /** At least so many times that of the peer. */
+        /** At least a multiple of the peer's figure. */
         RATIO_AT_LEAST,
-        /** At most this, whatever the peer's. */
+        /** At most an absolute value. */
         AT_MOST,
-        /** At most so many times a sync of the disk and a round trip. */
+        /** At most a multiple of one fsync plus one round trip. */
         SYNC_AND_ROUND_TRIP,
-        /** At most so many times a round trip. */
+        /** At most a multiple of one round trip. */
         ROUND_TRIP;
 
         boolean isLimit() {
@@ -30,10 +30,10 @@ record Goal(String figure, Kind kind, double bound) {
     }
 
     /**
-     * The physical limits of the machine.
+     * The hardware limits of the machine.
      *
-     * @param syncMs median of syncing a kibibyte, in milliseconds
-     * @param roundTripMs median of a round trip over loopback, likewise
+     * @param syncMs median time to write and fsync 1 KiB
+     * @param roundTripMs median loopback round-trip time
      */
     record Floor(double syncMs, double roundTripMs) {
         double ms(Kind kind) {
@@ -49,7 +49,7 @@ record Goal(String figure, Kind kind, double bound) {
         return new Goal(figure, Kind.RATIO_AT_LEAST, bound);
     }
 
-    /** The figure in terms of what it is compared to. */
+    /** The value to compare with the bound: the ratio, or the figure itself for an absolute goal. */
     double measure(double own, double other) {
         return kind == Kind.AT_MOST ? own : own / other;
     }

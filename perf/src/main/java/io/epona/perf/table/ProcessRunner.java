@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Carries out each command in a JVM of its own, with the options of this one; its output goes beside its result. If this JVM is
- * told to end, so are those. Thread-safe.
+ * Runs each command in a new JVM with this JVM's options, and logs its output next to the result file. A graceful
+ * shutdown of this JVM stops the children too. Thread-safe.
  */
 final class ProcessRunner implements Runner {
     private static final long LIMIT_MINUTES = 30;
@@ -46,7 +46,7 @@ final class ProcessRunner implements Runner {
         try {
             onStarted.accept(process.toHandle());
             if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-                return Sample.failed("DID NOT END");
+                return Sample.failed("TIMED OUT");
             }
         } finally {
             process.destroy();

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A row of the table.
+ * The definition of one row of the benchmark table.
  *
- * @param id what selects it: the number, with a word behind a hyphen where a row has several parts
- * @param work what is done, in words
- * @param command the harness's command that measures it
- * @param arguments the arguments of the command, without provider and time
- * @param halfRateOf arguments of a closed loop, half of whose rate with the peer is the rate of this row; empty: none
- * @param variants what is compared if not providers: further arguments of Epona's runs by label, the baseline first
- * @param goals what it is to reach
+ * @param id the row number, with a hyphenated suffix if the row has several parts
+ * @param work a description of the workload
+ * @param command the harness command that measures the row
+ * @param arguments the command's arguments, without provider and durations
+ * @param halfRateOf arguments of a closed-loop run; if not empty, the row runs at half the peer's rate in that run
+ * @param variants to compare Epona configurations instead of providers: extra arguments by label, baseline first
+ * @param goals the row's performance goals
  */
 record Row(
         String id,
@@ -26,12 +26,12 @@ record Row(
     static final String RUN = "run";
     static final String FOOTPRINT = "footprint";
 
-    /** A row in which providers do the same. */
+    /** A row in which all providers run the same workload. */
     static Row of(String id, String work, String arguments, Goal... goals) {
         return new Row(id, work, RUN, words(arguments), List.of(), Map.of(), List.of(goals));
     }
 
-    /** A row whose rate follows from what the peer can do at most. */
+    /** An open-loop row whose rate is derived from the peer's maximum. */
     static Row openLoop(String id, String work, String closedLoop, Goal... goals) {
         return new Row(id, work, RUN, words(closedLoop), words(closedLoop), Map.of(), List.of(goals));
     }
@@ -40,7 +40,7 @@ record Row(
         return arguments.isEmpty() ? List.of() : List.of(arguments.split(" "));
     }
 
-    /** This row at a rate. */
+    /** Returns this row with a fixed rate. */
     Row atRate(double perS) {
         List<String> all = new ArrayList<>(arguments);
         all.add("--rate");
@@ -48,17 +48,17 @@ record Row(
         return new Row(id, work, command, all, List.of(), variants, goals);
     }
 
-    /** Whether it may stand still now and then: not if messages are due meanwhile. */
+    /** Whether the run can be suspended periodically. An open loop cannot, because its schedule keeps running. */
     boolean canTakeTurns() {
         return command.equals(RUN) && !arguments.contains("--rate");
     }
 
-    /** Whether so many messages are underway whenever it stands still that this shows in its latencies. */
+    /** Whether so many messages are in flight at each suspension that time slicing distorts the latencies. */
     boolean hasManyUnderway() {
         return arguments.contains("--producers") || arguments.contains("--window");
     }
 
-    /** Whether a selection such as {@code 7} or {@code 7-10} means this row. */
+    /** Whether a selection such as {@code 7} or {@code 7-10} matches this row. */
     boolean isMeantBy(String selection) {
         return id.equals(selection) || id.startsWith(selection + "-");
     }

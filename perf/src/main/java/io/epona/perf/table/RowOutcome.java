@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What all runs of a row found.
+ * The results of all runs of one row.
  *
- * @param samples by contender; the first is the one whose goals these are, or with {@code variants} the baseline
- * @param floors the limits of the machine before each round; empty if no goal needs them
+ * @param samples by contender; the first is Epona or, with {@code variants}, the baseline
+ * @param floors the hardware limits measured before each round; empty if no goal needs them
  */
 record RowOutcome(Row row, Map<String, List<Sample>> samples, List<Floor> floors) {
     List<String> contenders() {
         return List.copyOf(samples.keySet());
     }
 
-    /** A figure of a contender; without values if there is none of that name. */
+    /** The spread of one of a contender's figures; empty if there is no such figure. */
     Spread spread(String contender, String figure) {
         return Spread.of(samples.getOrDefault(contender, List.of()), figure);
     }
@@ -25,7 +25,7 @@ record RowOutcome(Row row, Map<String, List<Sample>> samples, List<Floor> floors
         return Spread.of(floors.stream().mapToDouble(floor -> floor.ms(kind)));
     }
 
-    /** How many runs of a contender are not to be quoted, and why the first of them is not; empty if all are. */
+    /** How many of a contender's runs must not be quoted, with the first reason; empty if all may be. */
     String marks(String contender) {
         List<Sample> all = samples.getOrDefault(contender, List.of());
         List<String> marks =

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** All rows of the table. */
+/** The definitions of all rows of the benchmark table. */
 public final class Rows {
     private static final String SENT = "sent/s";
     private static final String RECEIVED = "received/s";
@@ -59,7 +59,7 @@ public final class Rows {
                     "9-rate",
                     "messages spread over queues, beside one queue (durable, window 256)",
                     Row.RUN,
-                    // Several, because a broker may limit the consumers of one connection.
+                    // Several consumers, because a broker may limit the number of consumers per connection.
                     List.of("--window", "256", "--consumers", "10"),
                     List.of(),
                     queues(),
@@ -125,7 +125,7 @@ public final class Rows {
         Map<String, List<String>> variants = new LinkedHashMap<>();
         variants.put("epona, not retained", List.of());
         variants.put("epona, retained and indexed", indexed("retentionMs=3600000"));
-        // A log that has reached its limit writes over the files that it drops; until then it needs new ones.
+        // A log at its size limit recycles the files that it drops; until then it must allocate new ones.
         variants.put("epona, the same at retentionBytes", indexed("retentionBytes=1610612736"));
         return variants;
     }
@@ -146,10 +146,10 @@ public final class Rows {
     }
 
     /**
-     * The rows that are meant.
+     * Returns the selected rows.
      *
-     * @param selections numbers or ids; none: all rows
-     * @throws IllegalArgumentException if one of them means no row
+     * @param selections row numbers or ids; if empty, all rows
+     * @throws IllegalArgumentException if a selection matches no row
      */
     static List<Row> selected(List<String> selections) {
         if (selections.isEmpty()) {
@@ -166,7 +166,7 @@ public final class Rows {
                 .toList();
     }
 
-    /** All rows with their ids, one a line. */
+    /** Lists all rows with their ids, one per line. */
     public static String describe() {
         return ALL.stream()
                 .map(row -> String.format("%-16s %s", row.id(), row.work()))

@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Carries out one command of the harness. */
+/** Runs one harness command for the benchmark table. */
 @FunctionalInterface
 interface Runner {
     /**
-     * Returns when the command has ended.
+     * Runs the command and waits for it to finish.
      *
-     * @param arguments command and arguments
-     * @param json where it writes its result
-     * @param onStarted hears of the process that does it, if there is one
-     * @return what it found, or why it found nothing
+     * @param arguments the command and its arguments
+     * @param json the result file
+     * @param onStarted receives the child process, if there is one
+     * @return the figures, or the reason for the failure
      */
     Sample run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
             throws IOException, InterruptedException;

@@ -10,14 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The figures of one run: rates a second, latencies in milliseconds, and others in the unit that is part of their name.
+ * The figures of one run: rates per second, latencies in milliseconds, and others in the unit given in their name.
  *
- * @param mark why they are not to be quoted; empty if they are
+ * @param mark why the figures must not be quoted; empty if they may
  */
 record Sample(Map<String, Double> figures, String mark) {
     private static final double NS_PER_MS = 1e6;
 
-    /** A run that brought no result. */
+    /** A run that produced no result. */
     static Sample failed(String reason) {
         return new Sample(Map.of(), reason);
     }
@@ -38,9 +38,9 @@ record Sample(Map<String, Double> figures, String mark) {
     }
 
     /**
-     * The same for a run that had only a part of its time: the rates are as many times as high.
+     * Scales the rates of a time-sliced run, which ran for only {@code 1/factor} of the elapsed time.
      *
-     * @param areLatenciesValid whether they are kept
+     * @param areLatenciesValid whether to keep the latencies
      */
     Sample ofPart(int factor, boolean areLatenciesValid) {
         Map<String, Double> kept = new LinkedHashMap<>();

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 
 /**
- * One figure over several runs.
+ * The median and range of one figure over several runs.
  *
- * @param median the middle one; of an even number, the mean of the two in the middle
- * @param least the least
- * @param most the greatest
- * @param count how many there were
+ * @param median for an even count, the mean of the two middle values
+ * @param least the minimum
+ * @param most the maximum
+ * @param count the number of runs
  */
 record Spread(double median, double least, double most, int count) {
     /** The spread of a figure over the samples that have it. */
@@ -30,7 +30,7 @@ record Spread(double median, double least, double most, int count) {
         return new Spread(median, sorted[0], sorted[sorted.length - 1], sorted.length);
     }
 
-    /** Whether a figure counts something a second. */
+    /** Whether a figure is a per-second rate. */
     static boolean isRate(String figure) {
         return figure.endsWith("/s");
     }

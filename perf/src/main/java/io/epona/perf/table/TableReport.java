@@ -3,7 +3,7 @@ package io.epona.perf.table;
 import io.epona.perf.report.TextTable;
 import java.util.List;
 
-/** The table for people: for each goal and peer a line with medians, spreads, the ratio, and whether it is reached. */
+/** Renders the benchmark table: one line per goal and peer, with medians, ranges, the ratio and the verdict. */
 final class TableReport {
     private TableReport() {}
 
@@ -28,7 +28,7 @@ final class TableReport {
             }
         }
         String method =
-                "Medians of " + settings.rounds() + " runs of each contender in turn, least and most in parentheses; "
+                "Medians of " + settings.rounds() + " alternating runs per provider, with minimum and maximum in parentheses; "
                         + settings.durationS() + " s after " + settings.warmupS() + " s of warm-up each.\n";
         return table.markdown() + "\n" + method + (marks.isEmpty() ? "" : "\n" + marks);
     }
@@ -48,7 +48,7 @@ final class TableReport {
             return;
         }
         for (String other : contenders.subList(1, contenders.size())) {
-            // Of variants the first is the baseline, else Epona is the first.
+            // With variants, the first contender is the baseline. Otherwise it is Epona.
             add(table, outcome, goal, isVariant ? List.of(other, first) : List.of(first, other));
         }
     }

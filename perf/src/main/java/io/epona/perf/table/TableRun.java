@@ -19,9 +19,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** Measures the rows of the table, one after the other, all contenders of a row in turn. For one thread. */
+/** Measures the rows of the benchmark table one by one, alternating between the contenders. Not thread-safe. */
 public final class TableRun {
-    /** Whose goals these are. */
+    /** The provider to which the goals apply. */
     static final String OWN = "epona";
 
     private static final long FLOOR_MS = 2_000;
@@ -41,8 +41,8 @@ public final class TableRun {
     }
 
     /**
-     * @param mainClass the harness's program, which each run starts
-     * @param progress hears what is being done, in lines
+     * @param mainClass the harness's main class, started for each run
+     * @param progress receives progress lines
      */
     public TableRun(TableSettings settings, String mainClass, Consumer<String> progress) {
         this(settings, new ProcessRunner(mainClass), progress, () -> floorOf(settings.data()));
@@ -56,10 +56,10 @@ public final class TableRun {
     }
 
     /**
-     * Measures; stores the result of each run, {@code table.json} and {@code table.md}.
+     * Measures the rows, and writes each run's result, {@code table.json} and {@code table.md}.
      *
      * @return the table in Markdown
-     * @throws IllegalArgumentException if a row is selected that does not exist
+     * @throws IllegalArgumentException if a selected row does not exist
      */
     public String run() throws IOException, InterruptedException {
         List<Row> rows = Rows.selected(settings.rows());
@@ -69,7 +69,7 @@ public final class TableRun {
         String report = "";
         for (Row row : rows) {
             outcomes.add(measure(withRate(row)));
-            // After each row, so that a table that is stopped half-way is not lost.
+            // Write after each row, so that an interrupted run keeps its results.
             report = TableReport.markdown(outcomes, settings);
             Files.writeString(settings.out().resolve("table.md"), report);
             Files.writeString(settings.out().resolve("table.json"), Json.write(toMap(outcomes)));
@@ -96,7 +96,7 @@ public final class TableRun {
         return map;
     }
 
-    /** The row at the rate that was given for it, or at half of what the first peer does in a closed loop. */
+    /** Returns the row at its configured rate, or else at half of the first peer's closed-loop rate. */
     private Row withRate(Row row) throws IOException, InterruptedException {
         if (row.halfRateOf().isEmpty()) {
             return row;
@@ -127,7 +127,7 @@ public final class TableRun {
                 runs.put(label, new Run(row, label, contenders.get(label), round));
             }
             if (row.goals().stream().anyMatch(goal -> goal.kind().isLimit())) {
-                // Each time anew, because the speed of a machine may change from one minute to the next.
+                // Measure in every round, because the machine's speed can change from minute to minute.
                 Floor floor = probe.measure();
                 floors.add(floor);
                 progress.accept("row " + row.id() + " round " + round + " limits: syncMs=" + floor.syncMs()
@@ -139,7 +139,7 @@ public final class TableRun {
                 progress.accept("row " + row.id() + " round " + round + " " + each.getKey() + ": "
                         + shown(row, each.getValue()));
             }
-            // Who goes first changes, so that what gets slower over time, or quicker, hits all alike.
+            // Alternate the order, so that drift in machine speed affects all contenders equally.
             Collections.reverse(order);
         }
         return new RowOutcome(row, samples, floors);
@@ -175,7 +175,7 @@ public final class TableRun {
                 samples.put(each.getKey(), each.getValue().get().ofPart(count, !row.hasManyUnderway()));
             }
         } catch (ExecutionException e) {
-            throw new IOException("cannot run in turns: " + e.getCause().getMessage(), e.getCause());
+            throw new IOException("time-sliced run failed: " + e.getCause().getMessage(), e.getCause());
         } finally {
             threads.shutdownNow();
         }

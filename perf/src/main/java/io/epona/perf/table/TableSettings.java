@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a table is measured.
+ * The settings for measuring the benchmark table.
  *
- * @param rows which rows: numbers or ids; none: all
- * @param peers whom Epona is compared to, the one whose half rate is used first
- * @param rounds runs of each in each row
- * @param warmupS seconds at the start of each run that are not measured
- * @param durationS seconds that are
- * @param isInTurns whether those who can run at the same time, in turns; the seconds are then each one's own
- * @param rates rates of open loops by row, instead of half of the peer's maximum
- * @param data where brokers keep their files
- * @param out where results go
+ * @param rows row numbers or ids; if empty, all rows
+ * @param peers the providers to compare Epona with; the first determines the open-loop rates
+ * @param rounds runs per contender and row
+ * @param warmupS warm-up seconds per run
+ * @param durationS measured seconds per run
+ * @param isInTurns whether to time-slice the contenders where possible; durations then count each one's own slices
+ * @param rates open-loop rates by row, instead of half of the peer's maximum
+ * @param data the data directory for brokers
+ * @param out the output directory
  */
 public record TableSettings(
         List<String> rows,
@@ -28,14 +28,14 @@ public record TableSettings(
         Map<String, Double> rates,
         Path data,
         Path out) {
-    /** Copies what it is given. */
+    /** Makes defensive copies. */
     public TableSettings {
         rows = List.copyOf(rows);
         peers = List.copyOf(peers);
         rates = Map.copyOf(rates);
     }
 
-    /** The same with so many times the time for each run. */
+    /** Returns these settings with warm-up and duration multiplied by the factor. */
     TableSettings withTimes(int factor) {
         return new TableSettings(
                 rows, peers, rounds, warmupS * factor, durationS * factor, isInTurns, rates, data, out);

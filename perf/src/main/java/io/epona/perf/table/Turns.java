@@ -8,28 +8,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Has several processes run in turns of a second, each with all that it has started, while the others stand still. So they
- * all meet the same machine, however its speed changes. A process that has ended keeps its turns, which nobody gets.
- * Thread-safe; for systems that have signals.
+ * Time-slices several process trees with SIGSTOP and SIGCONT: each runs for one second while the others are suspended,
+ * so changes in machine speed affect all equally. The slices of a process that has exited stay idle. Thread-safe;
+ * requires POSIX signals.
  */
 final class Turns implements AutoCloseable {
     private static final long TURN_MS = 1_000;
 
     private final Thread thread = new Thread(this::run, "perf-turns");
-    /** If this process is told to end amid the turns, the others must not stand still for ever. */
+    /** Resumes the suspended processes if this JVM shuts down. */
     private final Thread atExit = new Thread(this::end, "perf-turns-end");
 
     private final List<ProcessHandle> processes = new ArrayList<>();
     private final int count;
     private boolean over;
 
-    /** @param count how many processes will take part */
+    /** @param count the number of processes that will join */
     Turns(int count) {
         this.count = count;
         thread.setDaemon(true);
     }
 
-    /** A process takes part from now on. The first turn begins when all are there. */
+    /** Adds a process. Time slicing starts once all have joined. */
     synchronized void join(ProcessHandle process) {
         processes.add(process);
         if (processes.size() == count) {
@@ -45,7 +45,7 @@ final class Turns implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(TURN_MS);
             }
         } catch (InterruptedException e) {
-            // The turns are over.
+            // Closed: stop time slicing.
         } finally {
             end();
         }
@@ -77,24 +77,24 @@ final class Turns implements AutoCloseable {
             return;
         }
         try {
-            // One that has just ended is no problem.
+            // Ignore the error for a process that has just exited.
             new ProcessBuilder("sh", "-c", "kill -" + name + " " + ids + " 2>/dev/null")
                     .start()
                     .waitFor();
         } catch (IOException e) {
-            throw new IllegalStateException("processes cannot take turns: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot signal processes: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Ends the turns; who still runs goes on. */
+    /** Stops time slicing and resumes all processes. */
     @Override
     public void close() {
         if (thread.isAlive()) {
             Runtime.getRuntime().removeShutdownHook(atExit);
             synchronized (this) {
-                // Not amid a change of turns: it waits for its signals, so that none comes after the last one.
+                // The lock lets a switch in progress finish its signals, so that no SIGSTOP follows the final SIGCONT.
                 over = true;
                 thread.interrupt();
             }

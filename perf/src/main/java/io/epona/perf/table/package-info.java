@@ -1,6 +1,6 @@
 /**
- * The table of the documentation: rows of work, each done by Epona and by its peers in turn, several times, and compared by
- * medians. Every run is a process of its own, so that none profits from code that another has warmed up.
- * {@link io.epona.perf.table.TableRun} is the whole.
+ * The benchmark table of the manual. Each row is a workload that Epona and its peers run alternately, several times,
+ * and the medians are compared. Every run is a new process, so that none benefits from another's JIT warm-up. {@link
+ * io.epona.perf.table.TableRun} is the entry point.
  */
 package io.epona.perf.table;

@@ -3,12 +3,12 @@ package io.epona.perf.workload;
 import java.util.Map;
 
 /**
- * How messages are received.
+ * The consumer settings of a workload.
  *
- * @param consumers threads, each with a connection of its own
- * @param acknowledge how they acknowledge
- * @param batch messages of a consumer's transaction, or between two CLIENT acknowledgements
- * @param usesListener whether a MessageListener takes them, instead of receive()
+ * @param consumers the number of threads, each with its own connection
+ * @param acknowledge the acknowledgement mode
+ * @param batch messages per transaction or CLIENT acknowledgement
+ * @param usesListener whether to use a MessageListener instead of receive()
  * @param usesSelectors whether each consumer selects its share by a property
  */
 public record Consuming(
@@ -26,12 +26,12 @@ public record Consuming(
         Ranges.require("consumers", consumers, 1, 10_000);
         Ranges.require("consumer-batch", batch, 1, 100_000);
         if (acknowledge == Acknowledge.TRANSACTED && usesListener) {
-            throw new IllegalArgumentException("a transacted consumer ends its last transaction when nothing comes any"
-                    + " more, which a listener is not told: consume=listener ack=transacted");
+            throw new IllegalArgumentException("a transacted consumer requires receive(), because a listener cannot detect"
+                    + " when to commit the last batch: consume=listener ack=transacted");
         }
         if (acknowledge == Acknowledge.CLIENT && usesListener) {
-            throw new IllegalArgumentException("a CLIENT consumer acknowledges the rest when nothing comes any more,"
-                    + " which a listener is not told: consume=listener ack=client");
+            throw new IllegalArgumentException("a CLIENT consumer requires receive(), because a listener cannot detect"
+                    + " when to acknowledge the last batch: consume=listener ack=client");
         }
     }
 

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a message is like.
+ * The message settings of a workload.
  *
- * @param sizes lengths of the bodies
- * @param priorities the priorities, in turn
- * @param groups values of JMSXGroupID, in turn; 0: none
- * @param customers values of the property {@value #CUSTOMER}, in turn; 0: none
+ * @param sizes the distribution of body sizes
+ * @param priorities the priorities, used round-robin
+ * @param groups the number of JMSXGroupID values, used round-robin; 0: none
+ * @param customers the number of values of the property {@value #CUSTOMER}, used round-robin; 0: none
  */
 public record Content(Sizes sizes, List<Integer> priorities, int groups, int customers) {
     /** A property for a broker to index. */
@@ -25,7 +25,7 @@ public record Content(Sizes sizes, List<Integer> priorities, int groups, int cus
         Ranges.require("customers", customers, 0, 1_000_000);
     }
 
-    /** Messages without a customer. */
+    /** For messages without the customer property. */
     public Content(Sizes sizes, List<Integer> priorities, int groups) {
         this(sizes, priorities, groups, 0);
     }

@@ -3,9 +3,9 @@ package io.epona.perf.workload;
 import java.util.List;
 
 /**
- * What the n-th message of any producer is like. Sender and receiver derive it alike from the sequence, so that a receiver
- * knows what it must not get. Each property goes round once in a full turn of the one before it, so that all combinations
- * occur. Immutable.
+ * Derives a message's destination, priority, partition and group from its sequence number. Producers and consumers use
+ * the same plan, so a consumer can detect misrouted messages. Each attribute advances once per full cycle of the
+ * previous one, so that all combinations occur. Immutable.
  */
 public final class MessagePlan {
     private final int places;
@@ -23,7 +23,7 @@ public final class MessagePlan {
         isCut = workload.cutIntervalS() > 0;
     }
 
-    /** How many destinations there are. */
+    /** The number of destinations. */
     public int places() {
         return places;
     }
@@ -33,12 +33,12 @@ public final class MessagePlan {
         return (int) (sequence % places);
     }
 
-    /** Index among the priorities: messages of one lane keep their order, those of different lanes need not. */
+    /** The index of the priority. Order is guaranteed within a lane, but not across lanes. */
     public int lane(long sequence) {
         return (int) (sequence / places % priorities.size());
     }
 
-    /** How many lanes there are. */
+    /** The number of lanes. */
     public int lanes() {
         return priorities.size();
     }
@@ -48,22 +48,22 @@ public final class MessagePlan {
         return priorities.get(lane(sequence));
     }
 
-    /** Which of the selecting consumers of a destination it is for. */
+    /** The partition: the index of the destination's consumer whose selector matches the message. */
     public int part(long sequence) {
         return (int) (sequence / places / priorities.size() % parts);
     }
 
-    /** Whether messages carry their part. */
+    /** Whether messages carry a partition property. */
     public boolean hasParts() {
         return parts > 1;
     }
 
-    /** Number of its group; to be asked only if there are groups. */
+    /** The group number. Call only if {@link #hasGroups} is true. */
     public int group(long sequence) {
         return (int) (sequence / places / priorities.size() / parts % groups);
     }
 
-    /** Whether consumers are cut off, so that messages come again, to others, and late. */
+    /** Whether consumers get disconnected, so that messages may be redelivered late and to other consumers. */
     public boolean isCut() {
         return isCut;
     }

@@ -3,10 +3,10 @@ package io.epona.perf.workload;
 import java.util.Map;
 
 /**
- * Where messages go.
+ * The destination settings of a workload.
  *
- * @param isTopic topics, each consumer subscribed to all of them; else queues, divided among the consumers
- * @param count how many; the messages of a producer go round them
+ * @param isTopic if true, topics to which every consumer subscribes; otherwise queues divided among the consumers
+ * @param count the number of destinations, which each producer uses round-robin
  */
 public record Places(boolean isTopic, int count) {
     /** Checks the ranges. */

@@ -1,6 +1,6 @@
 package io.epona.perf.workload;
 
-/** Says what is wrong with a setting in the words of its option. */
+/** Checks that a setting is in range. The error names the command-line option. */
 final class Ranges {
     private Ranges() {}
 

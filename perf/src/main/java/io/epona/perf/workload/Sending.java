@@ -3,14 +3,14 @@ package io.epona.perf.workload;
 import java.util.Map;
 
 /**
- * How messages are sent.
+ * The producer settings of a workload.
  *
- * @param producers threads, each with a connection of its own
- * @param ratePerS messages a second of all producers together; 0: closed loop, each as fast as it gets its answers
- * @param window unconfirmed messages of a producer that sends with a CompletionListener; 0: sends block
- * @param batch messages of a transaction; 0: not transacted
+ * @param producers the number of threads, each with its own connection
+ * @param ratePerS total messages per second; 0: closed loop, as fast as sends are confirmed
+ * @param window maximum unconfirmed asynchronous sends per producer; 0: blocking sends
+ * @param batch messages per transaction; 0: not transacted
  * @param isPersistent the delivery mode
- * @param inFlightLimit messages confirmed and not yet received at which producers pause; 0: no such limit
+ * @param inFlightLimit producers pause while this many messages are confirmed but not yet received; 0: no limit
  */
 public record Sending(int producers, double ratePerS, int window, int batch, boolean isPersistent, int inFlightLimit) {
     /** Checks the ranges. */
@@ -28,7 +28,7 @@ public record Sending(int producers, double ratePerS, int window, int batch, boo
         }
     }
 
-    /** Whether a schedule says when to send, and not the answers. */
+    /** Whether sends follow a fixed schedule instead of the confirmations. */
     public boolean isOpenLoop() {
         return ratePerS > 0;
     }

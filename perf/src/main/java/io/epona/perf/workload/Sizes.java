@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A distribution of body lengths: one length ({@code 1024}), an even range ({@code 100-2000}) or weighted lengths and
+ * A distribution of body sizes: one size ({@code 1024}), a uniform range ({@code 100-2000}), or weighted sizes and
  * ranges ({@code 200:90,64k:10}).
  */
 public final class Sizes {
-    /** A body is no shorter, so that what is verified fits. */
+    /** The minimum body size, which leaves room for the verification stamp. */
     public static final int MINIMUM = 40;
 
     private static final int MAXIMUM = 1 << 30;
@@ -27,7 +27,7 @@ public final class Sizes {
         totalWeight = shares.stream().mapToInt(Share::weight).sum();
     }
 
-    /** @throws IllegalArgumentException if the text is no distribution, or a length is out of range */
+    /** @throws IllegalArgumentException if the text is malformed or a size is out of range */
     public static Sizes parse(String text) {
         List<Share> shares = new ArrayList<>();
         for (String part : text.split(",", -1)) {
@@ -44,7 +44,7 @@ public final class Sizes {
         return new Sizes(text, List.copyOf(shares));
     }
 
-    /** The length of the next body. */
+    /** Draws the size of the next body. */
     public int next(Random random) {
         int left = totalWeight == 1 ? 0 : random.nextInt(totalWeight);
         for (Share share : shares) {
@@ -57,12 +57,12 @@ public final class Sizes {
         throw new AssertionError("weights do not add up: sizes=" + text);
     }
 
-    /** The longest body there can be. */
+    /** The largest possible body size. */
     public int largest() {
         return shares.stream().mapToInt(Share::most).max().orElseThrow();
     }
 
-    /** What it was parsed from. */
+    /** The text that this distribution was parsed from. */
     public String text() {
         return text;
     }
@@ -82,7 +82,7 @@ public final class Sizes {
         try {
             return Integer.parseInt(word);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("not a length, range or weight: size=" + word, e);
+            throw new IllegalArgumentException("not a size, range or weight: size=" + word, e);
         }
     }
 }

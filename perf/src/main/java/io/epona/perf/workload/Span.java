@@ -3,13 +3,13 @@ package io.epona.perf.workload;
 import java.util.Map;
 
 /**
- * For how long.
+ * The phases and stop conditions of a run.
  *
- * @param warmupMs milliseconds at the start that are not measured
- * @param durationMs milliseconds that are
- * @param messageLimit messages after which all producers together end sooner; 0: no limit
- * @param isBacklog whether consumers start only when the producers have ended
- * @param drainMs milliseconds without a delivery after which the run no longer waits for what is missing
+ * @param warmupMs duration of the unmeasured warm-up
+ * @param durationMs duration of the measurement
+ * @param messageLimit total number of messages after which the producers stop early; 0: no limit
+ * @param isBacklog whether consumers start only after the producers have finished
+ * @param drainMs time without a delivery after which the run stops waiting for missing messages
  */
 public record Span(long warmupMs, long durationMs, long messageLimit, boolean isBacklog, long drainMs) {
     private static final long DAY_MS = 86_400_000;

@@ -4,15 +4,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * All that a run does.
+ * The complete definition of the load in a run.
  *
- * @param sending who sends, and how
- * @param consuming who receives, and how
- * @param places where to
- * @param content what a message is like
- * @param span for how long
- * @param isXa whether the transactions on both sides are branches of XA, committed in two phases
- * @param cutIntervalS seconds after which one consumer is cut off from the broker, and again; 0: never
+ * @param sending the producer settings
+ * @param consuming the consumer settings
+ * @param places the destinations
+ * @param content the message settings
+ * @param span the phases and stop conditions
+ * @param isXa whether producers and consumers use XA transactions with two-phase commit
+ * @param cutIntervalS seconds between consumer disconnects; 0: never
  */
 public record Workload(
         Sending sending,
@@ -25,17 +25,17 @@ public record Workload(
     private static final int MAX_CUT_INTERVAL_S = 86_400;
 
     /**
-     * Checks what only shows in combination.
+     * Validates the combination of settings.
      *
-     * @throws IllegalArgumentException saying which values do not go together
+     * @throws IllegalArgumentException if settings conflict
      */
     public Workload {
         int consumers = consuming.consumers();
         if (places.isTopic() && span.isBacklog()) {
-            throw new IllegalArgumentException("a topic keeps no backlog for consumers that come later: topic=true");
+            throw new IllegalArgumentException("a topic keeps no backlog for later subscribers: topic=true");
         }
         if (consuming.usesSelectors() && !places.isTopic() && consumers % places.count() != 0) {
-            throw new IllegalArgumentException("with selectors every queue needs as many consumers: consumers="
+            throw new IllegalArgumentException("selectors require the same number of consumers on every queue: consumers="
                     + consumers + " queues=" + places.count());
         }
         if (isXa && (sending.batch() == 0 || consuming.acknowledge() != Consuming.Acknowledge.TRANSACTED)) {
@@ -46,20 +46,20 @@ public record Workload(
         if (cutIntervalS > 0
                 && (isXa || places.isTopic() || consuming.acknowledge() != Consuming.Acknowledge.TRANSACTED)) {
             throw new IllegalArgumentException(
-                    "who is cut off learns what it has consumed by local transactions on queues:"
+                    "disconnecting consumers requires local transactions and queues:"
                             + " cut-every=" + cutIntervalS + " xa=" + isXa + " topic=" + places.isTopic() + " ack="
                             + consuming.acknowledge());
         }
         int placesOfOne = places.isTopic() ? places.count() : (places.count() + consumers - 1) / consumers;
         if (placesOfOne > 1 && !consuming.usesListener()) {
             throw new IllegalArgumentException(
-                    "one who waits for messages waits for those of one destination, a listener"
-                            + " hears of many: consume=receive destinations=" + places.count() + " consumers="
+                    "receive() supports only one destination per consumer; use a listener"
+                            + " for more: consume=receive destinations=" + places.count() + " consumers="
                             + consumers);
         }
     }
 
-    /** Consumers between which the selectors divide what is sent to one destination; 1 without selectors. */
+    /** The number of partitions into which selectors divide a destination's messages; 1 without selectors. */
     public int parts() {
         if (!consuming.usesSelectors()) {
             return 1;
@@ -67,12 +67,12 @@ public record Workload(
         return places.isTopic() ? consuming.consumers() : consuming.consumers() / places.count();
     }
 
-    /** The mean number of deliveries that a message leads to. */
+    /** The mean number of deliveries per message. */
     public double deliveriesPerMessage() {
         return places.isTopic() ? (double) consuming.consumers() / parts() : 1;
     }
 
-    /** The settings, for people and for the result file. */
+    /** The settings, for reports and the result file. */
     public Map<String, Object> toMap() {
         Map<String, Object> map = new LinkedHashMap<>();
         sending.describeTo(map);

@@ -1,6 +1,6 @@
 /**
- * What a run does: how many send and receive, where, what, how fast, for how long. Immutable values without any code of
- * JMS; {@link io.epona.perf.workload.Workload} is the whole, {@link io.epona.perf.workload.MessagePlan} derives from it
- * what the n-th message of a producer looks like.
+ * Workload definitions: producers, consumers, destinations, messages, rate and duration, as immutable values
+ * independent of JMS. {@link io.epona.perf.workload.Workload} is the root, and {@link
+ * io.epona.perf.workload.MessagePlan} derives each message's attributes from it.
  */
 package io.epona.perf.workload;

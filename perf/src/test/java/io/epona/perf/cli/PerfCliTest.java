@@ -81,7 +81,7 @@ class PerfCliTest {
                 "run", "--messages", "200", "--in-flight", "7", "--label", "mine", "--json", json.toString());
 
         assertEquals(0, code, err + " " + out);
-        assertTrue(out.toString().contains("nothing lost, doubled or reordered"), out.toString());
+        assertTrue(out.toString().contains("nothing lost, duplicated or reordered"), out.toString());
         assertTrue(err.toString().contains("end-to-end p50"), "live line: " + err);
         RunResult result = RunResult.read(json);
         assertEquals("mine", result.label());
