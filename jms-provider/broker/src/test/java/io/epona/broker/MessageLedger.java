@@ -31,7 +31,12 @@ final class MessageLedger {
         YES
     }
 
-    /** A queue or a durable subscription from which messages are consumed. */
+    /**
+     * A queue or a durable subscription from which messages are consumed.
+     *
+     * @param clientId of the subscription, empty for a shared one
+     * @param subscription its name, empty for a queue
+     */
     record Source(String destination, String clientId, String subscription) {
         static Source queue(String name) {
             return new Source(name, "", "");

@@ -222,9 +222,9 @@ final class SimulatedSession {
     }
 
     /**
-     * Does not want what it has any more.
+     * Releases the session's deliveries.
      *
-     * @param isAll whether that goes for what it has settled, too
+     * @param isAll whether to release the settled ones too
      */
     void giveBack(boolean isAll) {
         for (Iterator<Held> each = held.values().iterator(); each.hasNext(); ) {

@@ -27,7 +27,7 @@ class DeliveryHistoryTest implements DurabilityListener {
 
     @Override
     public void onDurable(long position) {
-        // Nothing is.
+        // The test does not depend on durability.
     }
 
     @Override

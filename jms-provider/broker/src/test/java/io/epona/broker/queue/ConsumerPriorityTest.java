@@ -41,7 +41,7 @@ class ConsumerPriorityTest {
         }
         Turn turn = new Turn();
         while (queue.dispatch(turn.begin(Long.MAX_VALUE, 0, 256, 1, queue::remove)) == DispatchResult.LIMIT) {
-            // There is more.
+            // Dispatch until idle.
         }
     }
 

@@ -17,7 +17,7 @@ class QueueConsumerTest {
 
         @Override
         public void deliver(long deliveryId, EntryChunk chunk, int index) {
-            // It is there.
+            // The test does not need the delivery.
         }
     });
 
