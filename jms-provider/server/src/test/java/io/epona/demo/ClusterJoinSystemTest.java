@@ -52,7 +52,7 @@ class ClusterJoinSystemTest {
     }
 
     @Test
-    void shouldGiveANodeThatLostItsDiskWhatTheOthersHave() throws Exception {
+    void shouldResyncANodeThatLostItsDisk() throws Exception {
         Path settings = Files.writeString(directory.resolve("epona.conf"), "cluster.logLength=67108864\n");
         List<String> options = List.of("--config", settings.toString(), "--segment-length", "4194304");
         try (BrokerCluster cluster =
@@ -68,7 +68,7 @@ class ClusterJoinSystemTest {
                 send(context, "3");
                 cluster.node(other).kill();
 
-                // With the leader it would be a majority, and "3" is confirmed by a node that is not there.
+                // The wiped node and the leader would form a quorum, but "3" was confirmed by a node that is down.
                 cluster.start(wiped);
                 awaitWords(cluster.node(wiped), "a majority of them must serve");
                 assertFalse(Files.exists(cluster.directory(wiped).resolve("cluster/agreement")));
@@ -79,7 +79,7 @@ class ClusterJoinSystemTest {
                 Waiting.await(() -> Files.exists(joined), TIMEOUT_MS);
                 assertTrue(
                         Files.exists(joined), () -> cluster.node(wiped).output().toString());
-                // From here on the new node is needed for every majority.
+                // From here on every quorum needs the new node.
                 cluster.node(other).kill();
                 send(context, "5");
                 long killedNs = System.nanoTime();
@@ -100,7 +100,7 @@ class ClusterJoinSystemTest {
     }
 
     @Test
-    void shouldMakeAClusterOfASingleBroker() throws Exception {
+    void shouldConvertAStandaloneBrokerToACluster() throws Exception {
         try (BrokerCluster cluster =
                 new BrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
             try (EponaBroker single = EponaBroker.builder()

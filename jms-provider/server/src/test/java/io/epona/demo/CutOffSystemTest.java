@@ -57,7 +57,7 @@ class CutOffSystemTest {
     }
 
     @Test
-    void shouldConsumeOnceWhoeverIsCutOff(TestReporter reporter) throws Exception {
+    void shouldConsumeExactlyOnceWhicheverClientIsDisconnected(TestReporter reporter) throws Exception {
         reporter.publishEntry("seed", Long.toString(seed));
         Path config = Files.writeString(directory.resolve("epona.properties"), "resumeGraceMs=" + GRACE_MS + "\n");
         launch = new BrokerProcess.Launch(
@@ -87,12 +87,12 @@ class CutOffSystemTest {
         Findings findings = ledger.check();
         String state = "seed=" + seed + " " + findings + " failures=" + crew.failures();
         assertEquals(List.of(), crew.failures(), state);
-        // Order is not judged: what a lost client had fetched ahead may come to another one behind its successors.
+        // Order is not checked: messages prefetched by a lost client may be redelivered after their successors.
         assertEquals(0, findings.lost() + findings.duplicated() + findings.phantom() + findings.torn(), state);
         assertTrue(findings.consumed() > 0, state);
     }
 
-    /** Each client has its own way to the broker. */
+    /** Each client has its own network path to the broker. */
     private Load newLoad() throws IOException {
         FrameProxy proxy = new FrameProxy(launch.port());
         proxies.add(proxy);

@@ -26,7 +26,7 @@ final class DurableListener implements Worker.Job {
         log = load.ledger().log(SUBSCRIPTION, topic);
     }
 
-    /** Makes the subscription, so that it gets what is sent from now on. */
+    /** Creates the subscription, so that it gets messages sent from now on. */
     static void subscribe(Load load, String topic) throws JMSException {
         try (Connection connection = load.factory().createConnection()) {
             connection.setClientID(CLIENT_ID);

@@ -98,7 +98,7 @@ public final class Figures implements Callable<Integer> {
     }
 
     private void measureIdle(BrokerProcess broker) throws IOException, InterruptedException {
-        // Compilers still work on the start for a moment.
+        // JIT compilation continues briefly after startup.
         new CountDownLatch(1).await(SETTLE_S, TimeUnit.SECONDS);
         long startMs = cpuMs(broker);
         new CountDownLatch(1).await(IDLE_S, TimeUnit.SECONDS);

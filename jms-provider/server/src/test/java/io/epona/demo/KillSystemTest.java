@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KillSystemTest {
     private static final int ROUNDS = Integer.getInteger("epona.killRounds", 10);
     private static final int KILLS_PER_ROUND = 2;
-    /** So small that the journal rolls, reclaims and writes checkpoints all the time. */
+    /** Small enough that the journal constantly rolls, compacts and writes checkpoints. */
     private static final List<String> SMALL_SEGMENTS = List.of("--segment-length", "262144");
 
     private static final int STREAMS_PER_ROUND = 100;
@@ -56,7 +56,7 @@ class KillSystemTest {
     }
 
     @Test
-    void shouldKeepEveryPromiseWhenItsBrokerIsKilled(TestReporter reporter)
+    void shouldKeepEveryGuaranteeWhenTheBrokerIsKilled(TestReporter reporter)
             throws IOException, InterruptedException, JMSException {
         reporter.publishEntry("seed", Long.toString(seed));
         launch = new BrokerProcess.Launch(
@@ -89,12 +89,12 @@ class KillSystemTest {
         assertTrue(load.outage().isOver(), () -> "nothing confirmed or delivered after the restart: " + state);
     }
 
-    /** The next kill may strike the new broker at any moment, while it recovers or while clients resume too. */
+    /** The next kill may come at any moment, including during recovery or while clients resume. */
     private void restartBroker(Outage outage) throws IOException {
         outage.brokerKilled(System.nanoTime());
         broker.kill();
         if (random.nextInt(4) == 0) {
-            // The log alone must do as well.
+            // Recovery must also work from the log alone.
             Files.deleteIfExists(directory.resolve("journal").resolve("checkpoint.epc"));
         }
         outage.brokerRestarted(System.nanoTime());

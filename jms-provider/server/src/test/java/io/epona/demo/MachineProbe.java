@@ -24,7 +24,7 @@ final class MachineProbe {
 
     private MachineProbe() {}
 
-    /** Times of overwriting a part of a file that has its length already, and syncing it. */
+    /** Measures overwriting and syncing part of a preallocated file. */
     static Histogram fdatasync(Path file, int length) throws IOException {
         Histogram times = new Histogram(SIGNIFICANT_DIGITS);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -41,7 +41,7 @@ final class MachineProbe {
         return times;
     }
 
-    /** Times of sending so many bytes between two threads with blocking sockets, and getting a small answer. */
+    /** Measures round trips between two threads over blocking sockets: a request of this size and a small response. */
     static Histogram loopback(int length) throws IOException, InterruptedException {
         Histogram times = new Histogram(SIGNIFICANT_DIGITS);
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -77,7 +77,7 @@ final class MachineProbe {
                 socket.getOutputStream().write(new byte[ANSWER_LENGTH]);
             }
         } catch (EOFException e) {
-            // The other side has measured enough.
+            // The other side has finished measuring.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

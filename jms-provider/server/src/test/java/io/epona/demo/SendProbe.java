@@ -31,7 +31,7 @@ final class SendProbe {
         this.durationNs = durationNs;
     }
 
-    /** Times of sends that wait to be confirmed, one after the other, in nanoseconds, while a consumer takes them away. */
+    /** Latencies of sequential blocking sends, in nanoseconds, while a consumer drains the queue. */
     Histogram blockingBesideConsumer() throws JMSException, InterruptedException {
         Worker consumer = Worker.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
         try {
@@ -42,7 +42,7 @@ final class SendProbe {
         }
     }
 
-    /** Times of sends that wait to be confirmed, one after the other, in nanoseconds; the messages stay. */
+    /** Latencies of sequential blocking sends, in nanoseconds, without a consumer. */
     Histogram blocking() throws JMSException {
         Histogram times = new Histogram(SIGNIFICANT_DIGITS);
         try (Connection connection = factory.createConnection();
@@ -60,7 +60,7 @@ final class SendProbe {
         return times;
     }
 
-    /** Messages a second that a consumer gets while one producer has a window of them unconfirmed. */
+    /** Messages per second received while one producer keeps a window of unconfirmed sends. */
     double windowed() throws JMSException, InterruptedException {
         LongAdder received = new LongAdder();
         Worker consumer = Worker.start("figures-consumer", isRunning -> consume(isRunning, received));

@@ -71,12 +71,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldKeepTheJournalOnTheBufferAlone() {
+    void shouldLetTheJournalDependOnlyOnTheBuffer() {
         check(onlyDependOn(JOURNAL, BUFFER));
     }
 
     @Test
-    void shouldKeepTheProtocolOnTheBufferAlone() {
+    void shouldLetTheProtocolDependOnlyOnTheBuffer() {
         check(onlyDependOn(PROTOCOL, BUFFER));
     }
 
@@ -86,7 +86,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldKeepTheBrokerOnProtocolAndJournal() {
+    void shouldLetTheBrokerDependOnlyOnProtocolAndJournal() {
         check(onlyDependOn(BROKER, PROTOCOL, JOURNAL, BUFFER));
     }
 
@@ -105,7 +105,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldHaveEachPackageOnTheMapForContributors() throws IOException {
+    void shouldListEachPackageInTheContributorMap() throws IOException {
         Set<String> packages = new TreeSet<>();
         for (Path sources : sources()) {
             try (Stream<Path> files = Files.find(sources, Integer.MAX_VALUE, (file, about) -> file.endsWith(INFO))) {
@@ -131,7 +131,7 @@ class ArchitectureTest {
         }
     }
 
-    /** Where the modules have their packages. */
+    /** The source roots of the modules. */
     private static List<Path> sources() throws IOException {
         return modulesWith("src/main/java").stream()
                 .map(module -> module.resolve("src/main/java"))
@@ -171,7 +171,9 @@ class ArchitectureTest {
                 .haveFullyQualifiedName("sun.misc.Unsafe"));
     }
 
-    /** Of Epona, the layer may use itself and those named; what others it uses is not this rule's business. */
+    /**
+     * Among Epona's packages, the layer may use only itself and those named. Third-party dependencies are not checked.
+     */
     private static ArchRule onlyDependOn(String layer, String... lower) {
         String[] allowed = new String[lower.length + 2];
         allowed[0] = layer;

@@ -15,7 +15,7 @@ class NearestTest {
     }
 
     @Test
-    void shouldPreferTheNearer() {
+    void shouldPreferTheNearerWord() {
         assertEquals(Optional.of("--host"), Nearest.to("--hosts", OPTIONS));
     }
 
@@ -25,7 +25,7 @@ class NearestTest {
     }
 
     @Test
-    void shouldFindNothingAmongNothing() {
+    void shouldFindNothingWithoutCandidates() {
         assertEquals(Optional.empty(), Nearest.to("--port", List.of()));
     }
 }

@@ -37,7 +37,7 @@ final class Certificates {
         return authority.certificate();
     }
 
-    /** A broker in memory whose port speaks TLS. */
+    /** An in-memory broker with a TLS port. */
     BrokerBuilder builder(ClientCertificates clients) {
         return EponaBroker.builder().inMemory().port(Ports.next()).tls(tls(broker, clients));
     }
@@ -47,7 +47,7 @@ final class Certificates {
         return new ServerTls(new TlsFiles(certificate, null, null, trust), clients);
     }
 
-    /** A context that trusts the authority. */
+    /** A context that trusts the CA. */
     SSLContext trustingContext() throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -62,7 +62,7 @@ final class Certificates {
         return context;
     }
 
-    /** What a server shows to a client that speaks the given version of TLS. */
+    /** The certificate that a server presents to a client using the given TLS version. */
     X509Certificate shownAt(int port, String version) throws Exception {
         try (SSLSocket socket =
                 (SSLSocket) trustingContext().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {

@@ -64,7 +64,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void shouldServeOnlyWhoShowsOneIfItIsRequired() throws Exception {
+    void shouldEnforceARequiredClientCertificate() throws Exception {
         try (EponaBroker broker =
                 certificates.builder(ClientCertificates.REQUIRED).start()) {
             use(new EponaConnectionFactory(showing(certificates.alice, broker)).createContext());
@@ -75,7 +75,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void shouldRefuseOneOfAnotherAuthority() throws Exception {
+    void shouldRejectACertificateFromAnotherCa() throws Exception {
         Certificates strange = new Certificates(directory.resolve("other"));
         try (EponaBroker broker =
                 certificates.builder(ClientCertificates.REQUIRED).start()) {
@@ -88,7 +88,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void shouldKnowTheUserByTheCertificate() throws Exception {
+    void shouldIdentifyTheUserByTheCertificate() throws Exception {
         try (EponaBroker broker = withUsers().start()) {
             String uri = showing(certificates.alice, broker);
             use(new EponaConnectionFactory(uri).createContext());
@@ -99,7 +99,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void shouldTakeWhoGivesAPasswordForThatUser() throws Exception {
+    void shouldUseThePasswordIdentityWhenOneIsGiven() throws Exception {
         try (EponaBroker broker = withUsers().start()) {
             use(new EponaConnectionFactory(trusting(broker)).createContext("bob", PASSWORD));
             String uri = showing(certificates.alice, broker);
@@ -113,7 +113,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void shouldRefuseWhoIsNoUser() throws Exception {
+    void shouldRejectAnUnknownUser() throws Exception {
         Path mallory = certificates.authority.issueToUser("mallory", 2);
         try (EponaBroker broker = withUsers().start()) {
             String text = refusal("EPONA-6001", showing(mallory, broker));

@@ -19,7 +19,7 @@ class HttpsTest {
     private Path directory;
 
     @Test
-    void shouldShowTheBrokersCertificate() throws Exception {
+    void shouldPresentTheBrokerCertificate() throws Exception {
         Certificates certificates = new Certificates(directory);
         Configuration configuration = Configuration.defaults()
                 .override(ConfigKey.PORT, 0)

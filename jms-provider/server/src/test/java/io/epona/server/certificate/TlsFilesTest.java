@@ -37,7 +37,7 @@ class TlsFilesTest {
     static Path directory;
 
     private static TestAuthority authority;
-    /** With its key after it. */
+    /** A certificate followed by its key. */
     private static String ec;
 
     private static String rsa;
@@ -78,7 +78,7 @@ class TlsFilesTest {
         assertEquals(1, e.getMessage().lines().count(), e::getMessage);
     }
 
-    /** What PKCS #8 has in it, which is the older form: the last of its three parts. */
+    /** Extracts the traditional key format, which is the last of the three elements of PKCS #8. */
     private static byte[] older(byte[] pkcs8) {
         int position = content(pkcs8, 0);
         for (int i = 0; i < 2; i++) {
@@ -88,7 +88,7 @@ class TlsFilesTest {
         return Arrays.copyOfRange(pkcs8, start, pkcs8.length);
     }
 
-    /** Where the content of the part at this position begins. */
+    /** Offset of the content of the DER element at this position. */
     private static int content(byte[] der, int position) {
         return position + 2 + (der[position + 1] < 0 ? der[position + 1] & 0x7F : 0);
     }
@@ -104,7 +104,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void shouldReadKeysInAllTheirForms() throws Exception {
+    void shouldReadKeysInAllFormats() throws Exception {
         for (String pem : List.of(ec, rsa)) {
             Path chain = file("chain.pem", "subject: of somebody\n" + certificates(pem));
             read(file("both.pem", pem), null, null);
@@ -126,14 +126,14 @@ class TlsFilesTest {
 
     /** As PowerShell's {@code >} saves it. */
     @Test
-    void shouldReadWhatWasSavedInUtf16() throws Exception {
+    void shouldReadUtf16Files() throws Exception {
         Path wide = directory.resolve("wide.pem");
         Files.writeString(wide, "\uFEFF" + ec.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
 
         read(wide, null, null);
     }
 
-    /** As OpenSSL writes it: number and private key, then the public one, of which only the certificate has to be right. */
+    /** As OpenSSL writes it: version, private key, public key. Only the certificate's public key has to be correct. */
     private static byte[] withPublicKey(byte[] ec) {
         int privateLength = 37;
         ByteBuffer all = ByteBuffer.allocate(2 + privateLength + 4 + 66);
@@ -143,7 +143,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void shouldTakeTheCertificatesInAnyOrder() throws Exception {
+    void shouldAcceptCertificatesInAnyOrder() throws Exception {
         String own = certificates(ec);
         int second = own.indexOf("-----BEGIN", 1);
 
@@ -164,7 +164,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void shouldReadStores() throws Exception {
+    void shouldReadKeyStores() throws Exception {
         Path store = directory.resolve("authority.p12");
         read(store, null, password);
 
@@ -175,7 +175,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithAFile() throws Exception {
+    void shouldDescribeAnInvalidFile() throws Exception {
         Path chain = file("chain.pem", certificates(ec));
         Path encrypted = file("encrypted.pem", encrypted(ec));
 
@@ -197,14 +197,14 @@ class TlsFilesTest {
     }
 
     @Test
-    void shouldRefuseACertificateThatHasExpired() throws Exception {
+    void shouldRejectAnExpiredCertificate() throws Exception {
         Path expired = authority.issue("expired", "CN=expired", 1, "-startdate", "-3d");
 
         assertRefused("certificate is not valid at this time", expired, null, null);
     }
 
     @Test
-    void shouldWantTheAuthoritiesOfClientsWithTheirCertificates() throws Exception {
+    void shouldRequireAClientCaWithClientCertificates() throws Exception {
         TlsFiles files = new TlsFiles(file("both.pem", ec), null, null, null);
 
         TlsException e =

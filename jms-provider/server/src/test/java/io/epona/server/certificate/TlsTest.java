@@ -65,7 +65,7 @@ class TlsTest {
         }
     }
 
-    /** Why a connection is refused, at once or on its first use. */
+    /** The reason why a connection is rejected, at once or on first use. */
     private static String refusal(String code, String uri) {
         JMSRuntimeException e = assertThrows(JMSRuntimeException.class, () -> {
             try (JMSContext context = connect(uri)) {
@@ -122,7 +122,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldSpeakVersions12And13Alone() throws Exception {
+    void shouldSupportOnlyTls12And13() throws Exception {
         try (EponaBroker broker = start()) {
             for (String version : List.of("TLSv1.2", "TLSv1.3")) {
                 certificates.shownAt(broker.port(), version);
@@ -132,7 +132,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldResumeAfterTheBrokerWasStartedAgain() throws Exception {
+    void shouldResumeAfterABrokerRestart() throws Exception {
         EponaBroker first = start();
         try (JMSContext context = connect(trusting(first))) {
             assertSendsAndReceives(context, "before");
@@ -150,7 +150,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldTryTheNextHostWhenOneIsNotToBeTrusted() throws Exception {
+    void shouldTryTheNextHostWhenOneIsUntrusted() throws Exception {
         Path other = Files.createDirectory(directory.resolve("other"));
         Certificates strange = new Certificates(other);
         try (EponaBroker wrong = strange.builder(ClientCertificates.NONE).start();
@@ -163,7 +163,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithTheBrokersCertificate() throws Exception {
+    void shouldDescribeAnInvalidBrokerCertificate() throws Exception {
         try (EponaBroker broker = start();
                 JMSContext connected = connect(trusting(broker))) {
             assertSendsAndReceives(connected, "a socket that others must not take");
@@ -179,7 +179,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldTellPlainClientsAndBrokersFromOthers() throws Exception {
+    void shouldDetectAPlaintextAndTlsMismatch() throws Exception {
         try (EponaBroker secure = start();
                 EponaBroker plain = EponaBroker.builder().inMemory().port(0).start()) {
             assertContains("connect with epona+tls://", refusal("EPONA-1016", "epona://127.0.0.1:" + secure.port()));
@@ -190,7 +190,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldServeBothOnPortsOfTheirOwn() throws Exception {
+    void shouldServePlaintextAndTlsOnSeparatePorts() throws Exception {
         try (EponaBroker broker = EponaBroker.builder()
                 .inMemory()
                 .port(0)
@@ -208,7 +208,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldNotWaitForAPeerThatSaysNothing() throws Exception {
+    void shouldTimeOutASilentPeer() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String uri = "epona+tls://127.0.0.1:" + silent.getLocalPort() + "?connectTimeoutMs=500";
 
@@ -217,15 +217,15 @@ class TlsTest {
     }
 
     @Test
-    void shouldStopWithoutWaitingForClientsThatSayNothing() throws Exception {
+    void shouldStopWithoutWaitingForSilentClients() throws Exception {
         for (EponaBroker broker :
                 List.of(start(), EponaBroker.builder().inMemory().port(0).start())) {
             try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
                 if (broker.tlsUri().isPresent()) {
-                    // The beginning of a handshake that never goes on.
+                    // The start of a handshake that is never continued.
                     silent.getOutputStream().write(new byte[] {0x16, 0x03, 0x01, 0x00, 0x50, 0x01});
                 }
-                // Who connects after the silent one is served after it was accepted.
+                // Serving a later connection proves that the silent one has been accepted.
                 try (JMSContext context = connect(broker.tlsUri().isPresent() ? trusting(broker) : broker.uri())) {
                     assertSendsAndReceives(context, "text");
                 }
@@ -238,7 +238,7 @@ class TlsTest {
     }
 
     @Test
-    void shouldTakeRenewedFilesAndCutNobodyOff() throws Exception {
+    void shouldReloadRenewedFilesWithoutDroppingConnections() throws Exception {
         Path file = Files.copy(certificates.broker, directory.resolve("renewed.pem"));
         HttpsServer http = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         http.setHttpsConfigurator(new HttpsConfigurator(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AcknowledgeKillSystemTest {
     private static final int SESSIONS = 4;
     private static final int ROUNDS = 4;
-    /** Fewer for each session than those after which a client asks. */
+    /** Per session, fewer than the count at which a client requests confirmation. */
     private static final int PER_ROUND = 30 * SESSIONS;
 
     private static final long TIMEOUT_MS = 30_000;
@@ -50,7 +50,7 @@ class AcknowledgeKillSystemTest {
     }
 
     @Test
-    void shouldNeitherLoseNorRepeatWhenTheBrokerIsKilled() throws Exception {
+    void shouldNeitherLoseNorDuplicateWhenTheBrokerIsKilled() throws Exception {
         CliProcess broker = start();
         try (Connection connection = connect()) {
             List<MessageConsumer> consumers = new ArrayList<>();
@@ -92,7 +92,7 @@ class AcknowledgeKillSystemTest {
         }
     }
 
-    /** Takes from each consumer in turn what it has, until so many have come in all. */
+    /** Drains each consumer in turn until the total count is reached. */
     private static void receive(List<MessageConsumer> consumers, List<Integer> received, int count)
             throws JMSException {
         long untilNs = System.nanoTime() + TIMEOUT_MS * 1_000_000;

@@ -76,7 +76,7 @@ class AdministrationSystemTest {
     }
 
     @Test
-    void shouldGiveDestinationsProperties() throws Exception {
+    void shouldSetDestinationProperties() throws Exception {
         assertEquals(
                 ExitCode.OK,
                 execute(
@@ -131,7 +131,7 @@ class AdministrationSystemTest {
     }
 
     @Test
-    void shouldDeleteWhatIsInUseByForceAlone() throws Exception {
+    void shouldRequireForceToDeleteADestinationInUse() throws Exception {
         assertEquals(ExitCode.FAILED, execute("destinations", "delete", "queue://orders"));
 
         assertEquals(

@@ -21,7 +21,7 @@ import jakarta.jms.Topic;
 
 /** A message of every kind with everything that a message can have, sent and expected. */
 final class AllMessages {
-    /** What of it is persistent and in a queue or durable subscription. */
+    /** Number of messages that are persistent and in a queue or durable subscription. */
     static final int EXPORTED_COUNT = 11;
 
     private static final String QUEUE = "all";
@@ -34,7 +34,7 @@ final class AllMessages {
 
     private AllMessages() {}
 
-    /** Puts ten messages, one of which does not persist, into a queue and two into durable subscriptions. */
+    /** Puts ten messages, one of them non-persistent, into a queue and two into durable subscriptions. */
     static void send(String uri) throws JMSException {
         subscribe(uri);
         try (Connection connection = new EponaConnectionFactory(uri).createConnection();
@@ -130,7 +130,7 @@ final class AllMessages {
         return message;
     }
 
-    /** @param isSame whether the messages are the same, and not sent anew */
+    /** @param isSame whether these are the original messages rather than resent ones */
     static void receive(String uri, boolean isSame) throws JMSException {
         try (Connection connection = new EponaConnectionFactory(uri).createConnection();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
@@ -153,7 +153,7 @@ final class AllMessages {
             assertNull(consumer.receiveNoWait());
         }
         if (!isSame) {
-            // What one has had before is published to it, too.
+            // A message that subscription one already had is published to it again.
             assertEquals("for both", next(uri, "client", "one").getBody(String.class));
         }
         assertEquals("one has had one before", next(uri, "client", "one").getBody(String.class));

@@ -43,7 +43,7 @@ class BacklogSystemTest {
     private static final int WINDOW = 1024;
     private static final int FRESH_COUNT = 100_000;
     private static final long TIMEOUT_MS = 30_000;
-    /** All of a deep queue is looked at. */
+    /** Allows for a full scan of a deep queue. */
     private static final long SCAN_TIMEOUT_MS = TIMEOUT_MS + COUNT / 10;
 
     private static final long SEGMENT_LENGTH = 64L * 1024 * 1024;
@@ -61,7 +61,7 @@ class BacklogSystemTest {
     }
 
     @Test
-    void shouldFillKeepAndDrainAQueueThatFitsNoMemory() throws Exception {
+    void shouldFillKeepAndDrainAQueueLargerThanMemory() throws Exception {
         try (CliProcess broker = start()) {
             fill(broker.awaitReady());
         }
@@ -179,7 +179,7 @@ class BacklogSystemTest {
 
     private void awaitShortLog() throws IOException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-        // With the file that will be the next segment.
+        // Includes the file preallocated for the next segment.
         while (logLength() > 4 * SEGMENT_LENGTH) {
             assertTrue(System.nanoTime() < deadlineNs, "log is long: length=" + logLength());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));

@@ -17,7 +17,7 @@ public final class CheckedOrderSample {
 
     private static int lastStep;
 
-    /** Broker, database, order, and the step behind which to die. */
+    /** Arguments: broker, database, order, and the step after which to exit. */
     public static void main(String... arguments) throws JMSException, SQLException {
         lastStep = Integer.parseInt(arguments[3]);
         String order = arguments[2];
@@ -45,7 +45,7 @@ public final class CheckedOrderSample {
         }
     }
 
-    /** What any process of the group answers when the broker asks. */
+    /** The answer that any process of the group gives to the broker's check. */
     static Outcome outcome(String url, String id) throws SQLException {
         try (Connection database = DriverManager.getConnection(url)) {
             return TRANSACTIONS.outcome(database, id);

@@ -77,7 +77,7 @@ class CheckedTransactionSystemTest {
         }
     }
 
-    /** 1. A program is killed behind each of its steps. 2. The broker starts again. 3. Another process is asked. */
+    /** 1. A program is killed after each of its steps. 2. The broker restarts. 3. Another process is asked. */
     @Test
     void shouldHaveNoMessageWithoutItsRowAndNoRowWithoutItsMessage() throws Exception {
         // Otherwise H2 forgets what it has committed in the last half second.
@@ -122,7 +122,7 @@ class CheckedTransactionSystemTest {
     }
 
     @Test
-    void shouldDecideAtOnceWhatTheApplicationDecides() throws Exception {
+    void shouldApplyTheApplicationDecisionAtOnce() throws Exception {
         try (CheckedTransactions transactions =
                 CheckedTransactions.open(settings().askingAfter(60), null)) {
             CheckedTransaction first = send(transactions, "a");
@@ -145,7 +145,7 @@ class CheckedTransactionSystemTest {
 
     /** 1. The checker does not know. 2. It fails. 3. It knows. */
     @Test
-    void shouldAskAgainUntilSomebodyKnows() throws Exception {
+    void shouldRetryUntilTheOutcomeIsKnown() throws Exception {
         AtomicInteger calls = new AtomicInteger();
         setPause();
         try (CheckedTransactions transactions = CheckedTransactions.open(settings(), id -> {
@@ -161,7 +161,7 @@ class CheckedTransactionSystemTest {
     }
 
     @Test
-    void shouldGiveUpWhatNobodyKnows() throws Exception {
+    void shouldDeadLetterACheckThatStaysUnknown() throws Exception {
         setPause();
         try (CheckedTransactions transactions =
                 CheckedTransactions.open(settings().givingUpAfter(2, true), id -> Outcome.UNKNOWN)) {
@@ -177,7 +177,7 @@ class CheckedTransactionSystemTest {
         assertNull(receive("orders", 0));
     }
 
-    /** Questions come again at once. */
+    /** Makes the broker retry checks immediately. */
     private void setPause() throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             admin.setQueueProperties("CHECK.orders", true, Map.of("redeliveryDelayMs", "0"));

@@ -76,7 +76,7 @@ public final class CliProcess implements AutoCloseable {
         return new CliProcess(new ProcessBuilder(command).start());
     }
 
-    /** Runs a command that ends by itself. */
+    /** Runs a command that exits by itself. */
     public static CliProcess run(String input, String... arguments) throws IOException, InterruptedException {
         try (CliProcess started = start(arguments)) {
             started.write(input);
@@ -98,14 +98,14 @@ public final class CliProcess implements AutoCloseable {
         process.getOutputStream().flush();
     }
 
-    /** Waits for a line that begins so, and returns the rest of it. */
+    /** Waits for a line with this prefix, and returns the rest of it. */
     public String awaitLineFrom(String start) throws InterruptedException {
         String line = out.await(Pattern.compile(Pattern.quote(start) + ".*"));
         assertTrue(line.startsWith(start), () -> "wanted=" + start + " out=" + line + " stderr=" + err.text());
         return line.substring(start.length());
     }
 
-    /** Waits until a broker takes connections, and returns its URI. */
+    /** Waits until the broker accepts connections, and returns its URI. */
     public String awaitReady() throws InterruptedException {
         String line = out.await(READY);
         Matcher matcher = READY.matcher(line);
@@ -136,12 +136,12 @@ public final class CliProcess implements AutoCloseable {
         return exitCode();
     }
 
-    /** What a terminal sends that is closed, and who wants files to be read again. */
+    /** Sends SIGHUP, which signals a closed terminal or requests a reload. */
     public void hangUp() throws IOException, InterruptedException {
         new ProcessBuilder("kill", "-HUP", Long.toString(process.pid())).start().waitFor();
     }
 
-    /** Waits until the log has some lines with a text. */
+    /** Waits until the log has this many lines containing the text. */
     public void awaitLog(String text, int count) throws InterruptedException {
         err.awaitCount(text, count);
     }
@@ -166,7 +166,7 @@ public final class CliProcess implements AutoCloseable {
                 .join();
     }
 
-    /** What a process writes, line by line. */
+    /** The output of a process, line by line. */
     private static final class Lines {
         private final List<String> lines = new ArrayList<>();
         private final Thread reader;
@@ -190,7 +190,7 @@ public final class CliProcess implements AutoCloseable {
             reader.join(LIMIT_MS);
         }
 
-        /** Waits for a line of this form; returns all that came instead if the output ends before. */
+        /** Waits for a matching line. If the output ends first, returns all of it instead. */
         synchronized String await(Pattern form) throws InterruptedException {
             long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
             while (true) {

@@ -34,7 +34,7 @@ class DelayBacklogSystemTest {
     private static final String HEAP = System.getProperty("epona.delayedHeap", "128m");
     private static final int WINDOW = 1024;
     private static final long TIMEOUT_MS = 60_000;
-    /** All are sent, and the broker is back, before the first is due. */
+    /** Long enough to send everything and restart the broker before the first message is due. */
     private static final long BASE_DELAY_MS = 5_000 + COUNT / 20;
 
     private static final int SPREAD_MS = 3_000;
@@ -51,7 +51,7 @@ class DelayBacklogSystemTest {
     }
 
     @Test
-    void shouldKeepAllTimesWhenItIsKilled(TestReporter reporter) throws Exception {
+    void shouldKeepAllDueTimesWhenKilled(TestReporter reporter) throws Exception {
         long seed = System.nanoTime();
         reporter.publishEntry("seed", Long.toString(seed));
         long firstDueMs;
@@ -131,9 +131,9 @@ class DelayBacklogSystemTest {
         }
     }
 
-    /** Counts are told to the journal, and what follows in it is durable, so they survive as well. */
+    /** Counts are journaled before a later durable write, so they survive as well. */
     @Test
-    void shouldKeepTheCountsThatCameBackWhenItIsKilled() throws Exception {
+    void shouldKeepRedeliveryCountsWhenKilled() throws Exception {
         CliProcess broker = start("0");
         String uri = broker.awaitReady();
         Connection connection = new EponaConnectionFactory(uri).createConnection();

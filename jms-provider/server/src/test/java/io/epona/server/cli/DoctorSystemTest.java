@@ -40,7 +40,7 @@ class DoctorSystemTest {
     }
 
     @Test
-    void shouldLookAtABrokerThatRunsAndAtWhatItLeaves() throws Exception {
+    void shouldCheckARunningBrokerAndItsFiles() throws Exception {
         Path data = directory.resolve("data");
         try (CliProcess broker = CliProcess.start("run", "--data", data.toString(), "--port", "0")) {
             String uri = broker.awaitReady();
@@ -64,7 +64,7 @@ class DoctorSystemTest {
     }
 
     @Test
-    void shouldSayWhatToDoAboutEachThingThatIsWrong() throws Exception {
+    void shouldSuggestARemedyForEachProblem() throws Exception {
         Path journal = Files.createDirectories(directory.resolve("data/journal"));
         Files.write(journal.resolve("00000000000000000000.epj"), new byte[4096]);
         Path certificate = Files.writeString(directory.resolve("broker.pem"), "nothing");

@@ -52,10 +52,10 @@ class DurabilitySystemTest {
         }
     }
 
-    /** Memory promises nothing, so all that is asked of it is that it gets the message to consumers. */
+    /** Level memory guarantees nothing, so it only has to deliver the message. */
     @ParameterizedTest
     @CsvSource({"fsync,", "fsync,os", "os,", "os,fsync", "os,os", "memory,os", "memory,fsync"})
-    void shouldKeepWhatWasConfirmedThroughTheEndOfTheProcess(String level, String messageLevel) throws Exception {
+    void shouldKeepConfirmedMessagesAfterProcessExit(String level, String messageLevel) throws Exception {
         try (CliProcess broker = start(level)) {
             send(broker.awaitReady(), messageLevel, COUNT);
         }
@@ -67,7 +67,7 @@ class DurabilitySystemTest {
 
     @ParameterizedTest
     @CsvSource({"fsync,memory", "os,memory", "memory,"})
-    void shouldDeliverWhatNeedNotBeKept(String level, String messageLevel) throws Exception {
+    void shouldDeliverMessagesWithoutDurability(String level, String messageLevel) throws Exception {
         try (CliProcess broker = start(level)) {
             String uri = broker.awaitReady();
             send(uri, messageLevel, COUNT);
@@ -83,7 +83,7 @@ class DurabilitySystemTest {
     }
 
     @Test
-    void shouldRefuseALevelThatDoesNotExist() throws Exception {
+    void shouldRejectAnUnknownLevel() throws Exception {
         CliProcess refused = CliProcess.run("", "run", "--data", directory.toString(), "--durability", "majority");
 
         assertEquals(ExitCode.USAGE, refused.exitCode());

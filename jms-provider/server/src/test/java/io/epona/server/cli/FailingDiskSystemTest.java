@@ -136,7 +136,7 @@ class FailingDiskSystemTest {
     }
 
     @Test
-    void shouldRollBackABranchForWhichThereIsNoRoom() throws Exception {
+    void shouldRollBackABranchThatDoesNotFitOnDisk() throws Exception {
         mount("40m");
         try (CliProcess broker = start()) {
             String uri = broker.awaitReady();
@@ -158,7 +158,7 @@ class FailingDiskSystemTest {
     }
 
     @Test
-    void shouldRefuseMessagesWhileTheDiskIsFullAndNothingElse() throws Exception {
+    void shouldRejectOnlyMessagesWhileTheDiskIsFull() throws Exception {
         mount("40m");
         String uri;
         try (CliProcess broker = start()) {
@@ -203,14 +203,14 @@ class FailingDiskSystemTest {
     }
 
     @Test
-    void shouldEndWhenAWriteFailsAndHaveAllThatWasConfirmed() throws Exception {
+    void shouldExitOnAWriteFailureAndKeepConfirmedMessages() throws Exception {
         try (CliProcess broker = start()) {
             String uri = broker.awaitReady() + "?resumeTimeoutMs=500";
             try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
                 for (int i = 0; i < 20; i++) {
                     send(context);
                 }
-                // From now on the kernel refuses the process every write behind the first megabyte of a file.
+                // From now on the kernel fails every write of the process past the first megabyte of a file.
                 String pid = Long.toString(broker.pid());
                 assumeTrue(run("prlimit", "--pid", pid, "--fsize=1048576:1048576") == 0, "prlimit is not there");
                 sendUntilRefused(context, 200);

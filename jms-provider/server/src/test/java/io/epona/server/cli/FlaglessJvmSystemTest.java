@@ -29,7 +29,7 @@ class FlaglessJvmSystemTest {
         }
     }
 
-    /** What the other JVM runs. */
+    /** Main class of the other JVM. */
     static final class Program {
         private Program() {}
 

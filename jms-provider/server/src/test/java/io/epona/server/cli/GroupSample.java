@@ -17,7 +17,7 @@ public final class GroupSample {
     private static final int MOVEMENTS = 20;
     private static final int CLERKS = 3;
 
-    /** Stands for a database: how many movements of each account are booked. */
+    /** Stands in for a database: the number of booked movements per account. */
     private static final Map<String, Integer> BOOKS = new ConcurrentHashMap<>();
 
     public static void main(String... arguments) throws InterruptedException {
@@ -50,7 +50,7 @@ public final class GroupSample {
             for (Message message = consumer.receive(1_000); message != null; message = consumer.receive(1_000)) {
                 String account = message.getStringProperty("JMSXGroupID");
                 if (message.propertyExists("JMS_Epona_FirstInGroup")) {
-                    // Somebody else may have worked on the account since.
+                    // Another consumer may have worked on the account since.
                     remembered.put(account, BOOKS.getOrDefault(account, 0));
                 }
                 int booked = remembered.get(account);

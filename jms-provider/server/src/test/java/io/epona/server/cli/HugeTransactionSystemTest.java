@@ -40,7 +40,7 @@ class HugeTransactionSystemTest {
     private final AtomicLong longestNs = new AtomicLong();
 
     @Test
-    void shouldCommitWhatFitsNoHeap() throws Exception {
+    void shouldCommitATransactionLargerThanTheHeap() throws Exception {
         ExecutorService worker = Executors.newSingleThreadExecutor();
         try (CliProcess broker = CliProcess.startWithHeap(
                 HEAP, EponaCli.class.getName(), "run", "--data", directory.toString(), "--port", "0")) {
@@ -73,7 +73,7 @@ class HugeTransactionSystemTest {
         }
     }
 
-    /** And the longest that a blocking send of the other connection took in the meantime. */
+    /** Also prints the longest blocking send of the other connection in the meantime. */
     private void print(String what, long startNs) {
         System.out.printf(
                 "huge transaction of %,d x %,d bytes, heap %s: %s %,d ms, longest send beside it %,d ms%n",

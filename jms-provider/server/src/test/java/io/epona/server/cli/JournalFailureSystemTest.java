@@ -22,11 +22,11 @@ class JournalFailureSystemTest {
     private Path directory;
 
     @Test
-    void shouldEndWithAClearLastLineAndConfirmNothingMore() throws IOException, InterruptedException {
+    void shouldExitWithAClearLastLineAndConfirmNothingMore() throws IOException, InterruptedException {
         Path data = directory.resolve("data");
         try (CliProcess broker = CliProcess.start("run", "--data", data.toString(), "--port", "0")) {
             String url = broker.awaitReady() + "?resumeTimeoutMs=500";
-            // At once: the broker makes files and renames them meanwhile.
+            // One atomic move, because the broker creates and renames files concurrently.
             Files.move(data, directory.resolve("elsewhere"));
 
             CliProcess send =

@@ -95,7 +95,7 @@ public final class JournalFiles {
         }
     }
 
-    /** Messages of a kilobyte, which begin with their number, from 1 on. */
+    /** Sends 1 KB messages that start with their number, counted from 1. */
     public void fill(String queue, int count) throws Exception {
         try (EponaBroker broker = startBroker();
                 JMSContext context =
@@ -109,7 +109,9 @@ public final class JournalFiles {
         }
     }
 
-    /** The same records in segments that are so short that there are several; no transaction, to lose no more than needed. */
+    /**
+     * Copies the records into several small segments, without transactions, so that damage loses as little as possible.
+     */
     public JournalFiles inSmallSegments(Path target) throws Exception {
         JournalFiles copy = new JournalFiles(target);
         JournalConfig config = JournalConfig.builder(Files.createDirectories(copy.journal()))
@@ -121,7 +123,7 @@ public final class JournalFiles {
         return copy;
     }
 
-    /** Adds what a killed broker leaves: the file of a segment that has not begun. */
+    /** Adds what a killed broker leaves: the file of an unstarted segment. */
     public void addNextSegment() throws IOException {
         Path newest;
         try (Stream<Path> files = Files.list(journal())) {
@@ -143,7 +145,7 @@ public final class JournalFiles {
         Files.write(journal().resolve(String.format("%016x.epj", nextBase)), bytes.array());
     }
 
-    /** All that starts a broker has to find: the bodies in a queue, in their order. */
+    /** Starts a broker on the journal and returns the bodies in a queue, in order. */
     public List<String> receiveAll(String queue) throws Exception {
         List<String> bodies = new ArrayList<>();
         try (EponaBroker broker = startBroker();
@@ -164,7 +166,7 @@ public final class JournalFiles {
         return offset;
     }
 
-    /** Where the first record of a type is in its file. */
+    /** File offset of the first record of a type. */
     public int offsetOfRecord(String type) throws Exception {
         CliRun dump = CliRun.run("", "journal", "dump", directory.toString(), "--json", "--type", type);
         Matcher matcher = OFFSET.matcher(dump.out().get(0));
@@ -172,12 +174,12 @@ public final class JournalFiles {
         return Integer.parseInt(matcher.group(1));
     }
 
-    /** The text without the numbers of messages, which depend on when the broker was started. */
+    /** The text without message numbers, which depend on the broker's start time. */
     public static String withoutNumbers(String text) {
         return MESSAGE_NUMBER.matcher(text).replaceAll("N");
     }
 
-    /** Turns one bit of a file over. */
+    /** Flips one bit of a file. */
     public static void flip(Path file, int offset) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(offset);
@@ -187,7 +189,7 @@ public final class JournalFiles {
         }
     }
 
-    /** Names, lengths and times of all files. */
+    /** Names, sizes and times of all files. */
     public List<String> listing() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             List<String> listing = new ArrayList<>();

@@ -74,7 +74,7 @@ class JournalLargeTransactionTest {
             send(branches, "prepared");
             resource.end(XID, XAResource.TMSUCCESS);
             resource.prepare(XID);
-            // In progress when the broker ends.
+            // Still open when the broker stops.
             send(session, "open");
             connection.start();
             MessageConsumer consumer = plain.createConsumer(plain.createQueue("committed"));
@@ -150,7 +150,7 @@ class JournalLargeTransactionTest {
     }
 
     @Test
-    void shouldBringWhatWasCommittedToAnotherJournal() throws Exception {
+    void shouldTransferCommittedMessagesToAnotherJournal() throws Exception {
         Path other = directory.resolve("other");
         CliRun export = journal("export", original());
         Path lines = Files.write(directory.resolve("messages.jsonl"), export.out());
@@ -166,7 +166,7 @@ class JournalLargeTransactionTest {
     }
 
     @Test
-    void shouldRepairAllButTheMessageThatIsDamaged() throws Exception {
+    void shouldRepairAllButTheCorruptMessage() throws Exception {
         Path segment = original().resolve("journal").resolve(JournalFiles.SEGMENT);
         String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {

@@ -75,7 +75,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldTellOfADamagedCheckpointThatABrokerDoesWithout() throws Exception {
+    void shouldReportACorruptCheckpointThatTheBrokerCanIgnore() throws Exception {
         String large = "x".repeat(2 * 1024 * 1024);
         try (EponaBroker broker = startBroker();
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
@@ -105,7 +105,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldFindASoundJournalSoundAndLeaveItAsItIs() throws Exception {
+    void shouldVerifyAnIntactJournalWithoutModifyingIt() throws Exception {
         writeJournal();
         byte[] before = Files.readAllBytes(segment());
         List<Path> files = list();
@@ -127,7 +127,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldSayWhichMessageOfWhichQueueAFlippedByteTouches() throws Exception {
+    void shouldIdentifyTheMessageAndQueueOfAFlippedByte() throws Exception {
         writeJournal();
         overwrite(offsetOf("second order"), "S");
 
@@ -145,7 +145,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldSayWhatATransactionLosesWithOneOfItsMessages() throws Exception {
+    void shouldReportTheEffectOfALostMessageOnItsTransaction() throws Exception {
         writeJournal();
         overwrite(offsetOf("second bill"), "S");
 
@@ -157,7 +157,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldNotTakeATornTailForDamage() throws Exception {
+    void shouldNotMistakeATornTailForCorruption() throws Exception {
         try (EponaBroker broker = startBroker()) {
             JournalFiles.fill(broker);
             Path copy = Files.createDirectories(directory.resolve("copy"));
@@ -180,7 +180,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldReadTheJournalOfABrokerThatWritesAtTheSameTime() throws Exception {
+    void shouldReadTheJournalOfARunningBroker() throws Exception {
         try (EponaBroker broker = startBroker()) {
             JournalFiles.fill(broker);
             AtomicBoolean isRead = new AtomicBoolean();
@@ -206,7 +206,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldCountWhatIsInTheQueues() throws Exception {
+    void shouldCountMessagesPerQueue() throws Exception {
         writeJournal();
 
         CliRun stats = journal("stats");
@@ -221,7 +221,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldDumpWhatIsAskedForAndBodiesOnlyThen() throws Exception {
+    void shouldFilterTheDumpAndPrintBodiesOnlyOnRequest() throws Exception {
         writeJournal();
 
         CliRun dump = journal("dump", "--type", "MessageAdded");
@@ -240,7 +240,7 @@ class JournalSystemTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithTheCommandLine() throws Exception {
+    void shouldDescribeAnInvalidCommandLine() throws Exception {
         CliRun type = journal("dump", "--type", "MesageAdded");
         CliRun none = journal("stats");
         CliRun help = CliRun.run("", "journal", "--help");

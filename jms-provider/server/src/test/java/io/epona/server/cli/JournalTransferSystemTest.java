@@ -66,7 +66,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldBringEveryKindOfMessageThroughAJournalUnchanged() throws Exception {
+    void shouldRoundTripEveryKindOfMessageThroughAJournal() throws Exception {
         try (EponaBroker broker = original.startBroker()) {
             AllMessages.send(broker.uri());
         }
@@ -92,7 +92,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldSendWhatWasExportedToABroker() throws Exception {
+    void shouldSendExportedMessagesToABroker() throws Exception {
         try (EponaBroker broker = original.startBroker()) {
             AllMessages.send(broker.uri());
         }
@@ -109,7 +109,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldKeepDeliveryCountsAndIgnoreFieldsOfTheFuture() throws Exception {
+    void shouldKeepDeliveryCountsAndIgnoreUnknownFields() throws Exception {
         String delivered = "{\"destination\":\"queue://orders\",\"number\":5,\"deliveryCount\":3,\"jmsDestination\":"
                 + "\"queue://elsewhere\",\"priority\":4,\"persistent\":true,\"bodyKind\":\"empty\"}";
         String subscribed = "{\"destination\":\"topic://prices\",\"number\":6,\"subscriptions\":"
@@ -129,7 +129,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldKeepWhatASubscriptionIs() throws Exception {
+    void shouldKeepSubscriptionDefinitions() throws Exception {
         String toPattern = "{\"destination\":\"topic://prices.*\",\"number\":6,\"subscriptions\":"
                 + "[{\"clientId\":\"\",\"name\":\"all\",\"shared\":true},"
                 + "{\"clientId\":\"client\",\"name\":\"others\",\"noLocal\":true}],"
@@ -149,7 +149,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldNotTouchAJournalThatABrokerHolds() throws Exception {
+    void shouldNotTouchAJournalLockedByABroker() throws Exception {
         try (EponaBroker broker = other.startBroker()) {
             JournalFiles.fill(broker);
 
@@ -163,7 +163,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldSayWhichLineIsWrongAndImportNothingFromItOn() throws Exception {
+    void shouldReportTheInvalidLineAndStopImportingThere() throws Exception {
         String last = FIRST.replace("first", "last");
         List<String> notJson = List.of(HEADER, FIRST, "", "{\"destination\":", last);
         List<String> wrongValue =
@@ -189,7 +189,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldExportFromABrokerThatWritesAtTheSameTime() throws Exception {
+    void shouldExportFromARunningBroker() throws Exception {
         try (EponaBroker broker = original.startBroker()) {
             JournalFiles.fill(broker);
             AtomicBoolean isExported = new AtomicBoolean();
@@ -214,7 +214,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldSayWhenAQueueThatIsAskedForIsNotThere() throws Exception {
+    void shouldReportAMissingQueue() throws Exception {
         original.fill();
 
         CliRun wrong = export(original, "--queue", "order");
@@ -224,7 +224,7 @@ class JournalTransferSystemTest {
     }
 
     @Test
-    void shouldLeaveTheDirectoryAsItIsWhateverIsRead() throws Exception {
+    void shouldNeverModifyTheDirectoryWhenReading() throws Exception {
         original.fill();
         JournalFiles.flip(original.segment(), original.offsetOf("second order"));
         List<String> before = original.listing();

@@ -71,7 +71,7 @@ class LargeTransactionKillSystemTest {
     }
 
     @Test
-    void shouldKeepWhatWasConfirmedAndNothingElse() throws Exception {
+    void shouldKeepExactlyTheConfirmedMessages() throws Exception {
         ExecutorService workers = Executors.newFixedThreadPool(2);
         CliProcess broker = start();
         try {
@@ -100,7 +100,7 @@ class LargeTransactionKillSystemTest {
         }
     }
 
-    /** Lets something be done, and the kill come at any moment of what follows. */
+    /** Waits for some progress, so that the kill comes at a random moment of the work that follows. */
     private void awaitProgress(List<Future<Void>> work) throws Exception {
         int before = committed.get() + rolledBack.get();
         int wanted = before + 1 + random.nextInt(3);

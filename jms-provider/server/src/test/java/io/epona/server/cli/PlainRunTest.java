@@ -24,7 +24,7 @@ class PlainRunTest {
                 "run --durability FSYNC",
                 "run --until-stdin-ends --port 0"
             })
-    void shouldReadWhatTheFullCommandReads(String line) {
+    void shouldParseLikeTheFullCommand(String line) {
         BrokerRun plain = PlainRun.read(line.split(" ")).orElseThrow();
 
         assertEquals(settingsOfFullCommand(line), settings(plain.configuration().lines().stream()));
@@ -64,7 +64,7 @@ class PlainRunTest {
         return settings(out.toString().lines());
     }
 
-    /** Without where they come from: one says what the other leaves to the defaults. */
+    /** Omits each setting's source: one command sets explicitly what the other leaves to the defaults. */
     private static List<String> settings(Stream<String> lines) {
         return lines.filter(line -> !line.startsWith("# ")).toList();
     }

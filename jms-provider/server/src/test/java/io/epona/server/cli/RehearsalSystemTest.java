@@ -17,7 +17,7 @@ class RehearsalSystemTest {
         try (CliProcess rehearsal = CliProcess.startClass(
                 Rehearsal.class.getName(), directory.resolve("data").toString())) {
             assertEquals(ExitCode.OK, rehearsal.exitCode());
-            // The one that was sent and received, between what the broker says of its start and end.
+            // The message that was sent and received, between the broker's start and stop lines.
             assertEquals(3, rehearsal.out().size(), () -> rehearsal.out() + " stderr=" + rehearsal.err());
         }
     }

@@ -71,7 +71,7 @@ class ReplaySystemTest {
     }
 
     @Test
-    void shouldBringMessagesBackAndSayHowToGoOn() throws Exception {
+    void shouldReplayMessagesAndShowHowToContinue() throws Exception {
         CliRun first = run("messages", "replay", "queue://orders", "--from", "-2h", "--selector", "index > 1");
 
         assertEquals(List.of("replayed=3"), first.out());
@@ -88,7 +88,7 @@ class ReplaySystemTest {
         assertEquals(5, run("messages", "browse", "queue://audit").out().size());
     }
 
-    /** Kills a replay to the queue audit whose messages have come, before it hears of that. */
+    /** Kills a replay to the queue audit after its messages have arrived but before the command gets the response. */
     private void killReplay() throws Exception {
         CountDownLatch answers = new CountDownLatch(2);
         try (FrameProxy proxy = new FrameProxy(URI.create(broker.uri()).getPort())) {
@@ -105,7 +105,7 @@ class ReplaySystemTest {
     }
 
     @Test
-    void shouldGoOnWhereTheSameCommandWasKilled() throws Exception {
+    void shouldResumeWhereTheSameCommandWasKilled() throws Exception {
         killReplay();
 
         CliRun second = run(TO_AUDIT.split(" "));
@@ -117,7 +117,7 @@ class ReplaySystemTest {
     }
 
     @Test
-    void shouldBeginAnewIfToldSo() throws Exception {
+    void shouldStartOverOnRequest() throws Exception {
         killReplay();
 
         assertEquals(
@@ -126,7 +126,7 @@ class ReplaySystemTest {
     }
 
     @Test
-    void shouldCreateSubscriptionsThatBeginInThePast() throws Exception {
+    void shouldCreateSubscriptionsThatStartInHistory() throws Exception {
         run("subscriptions", "create", "late", "topic://prices", "--from", "-2h");
         run("subscriptions", "create", "late", "topic://prices", "--from", "start", "--client-id", "reader");
         assertEquals(List.of("price 0", "price 4"), ends(null));
@@ -155,7 +155,7 @@ class ReplaySystemTest {
         fails(ExitCode.USAGE, "--to: not a time: value=soon", "subscriptions", "seek", "late", "--to", "soon");
     }
 
-    /** The first and the last of five messages that a subscription has. */
+    /** The first and the last of a subscription's five messages. */
     private List<String> ends(String clientId) throws Exception {
         try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
             if (clientId != null) {
@@ -193,7 +193,7 @@ class ReplaySystemTest {
     }
 
     @Test
-    void shouldSayWhatATimeLooksLike() throws Exception {
+    void shouldDescribeTheTimeSyntax() throws Exception {
         fails(
                 ExitCode.USAGE,
                 "--from: not a time: value=yesterday allowed=2026-12-19T10:00:00Z",

@@ -19,7 +19,7 @@ class RunSystemTest {
     private Path directory;
 
     @Test
-    void shouldOutliveASignalToReadFilesAgain() throws Exception {
+    void shouldSurviveAReloadSignal() throws Exception {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0")) {
             broker.awaitReady();
             CliProcess.run("", "send", "queue://q", "--count", "1", "--url", broker.awaitReady());
@@ -49,7 +49,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldStopInGoodOrderOnSigterm() throws IOException, InterruptedException {
+    void shouldStopGracefullyOnSigterm() throws IOException, InterruptedException {
         try (CliProcess broker = startBroker()) {
             broker.awaitReady();
 
@@ -62,7 +62,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldStopInGoodOrderOnInterrupt() throws IOException, InterruptedException {
+    void shouldStopGracefullyOnInterrupt() throws IOException, InterruptedException {
         try (CliProcess broker = startBroker()) {
             broker.awaitReady();
 
@@ -71,7 +71,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldStopWhenTheProcessThatStartedItIsGone() throws IOException, InterruptedException {
+    void shouldStopWhenTheParentProcessExits() throws IOException, InterruptedException {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--until-stdin-ends")) {
             broker.awaitReady();
             broker.write("");
@@ -81,7 +81,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatAnotherBrokerHasAndNameIt() throws IOException, InterruptedException {
+    void shouldRejectALockedDirectoryAndNameTheOtherBroker() throws IOException, InterruptedException {
         try (CliProcess broker = startBroker()) {
             broker.awaitReady();
 
@@ -103,7 +103,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldRefuseAPortThatIsInUse() throws IOException, InterruptedException {
+    void shouldRejectAPortThatIsInUse() throws IOException, InterruptedException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(taken.getLocalPort());
 
@@ -114,7 +114,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatCannotBeMade() throws IOException, InterruptedException {
+    void shouldRejectADirectoryThatCannotBeCreated() throws IOException, InterruptedException {
         Path file = Files.createFile(directory.resolve("file"));
 
         CliProcess refused = CliProcess.run("", "run", "--data", file.toString(), "--port", "0");
@@ -123,7 +123,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldRefuseAnUnknownOptionAndSuggestTheNearest() throws IOException, InterruptedException {
+    void shouldRejectAnUnknownOptionAndSuggestTheNearest() throws IOException, InterruptedException {
         CliProcess refused = CliProcess.run("", "run", "--prot", "7667");
 
         assertEquals(ExitCode.USAGE, refused.exitCode());
@@ -133,7 +133,7 @@ class RunSystemTest {
     }
 
     @Test
-    void shouldSayItsVersionWithoutTheMarkOfADevelopmentBuild() throws IOException, InterruptedException {
+    void shouldPrintItsVersionWithoutTheSnapshotSuffix() throws IOException, InterruptedException {
         CliProcess version = CliProcess.run("", "--version");
 
         assertEquals(ExitCode.OK, version.exitCode());
@@ -144,7 +144,7 @@ class RunSystemTest {
         return CliProcess.start("run", "--data", directory.toString(), "--port", "0");
     }
 
-    /** The reason is the last line; before it the log may tell how far the start had come. */
+    /** The reason is the last line. Earlier lines may log the progress of startup. */
     private static void assertRefused(CliProcess refused, String detail) throws InterruptedException {
         assertEquals(ExitCode.START_REFUSED, refused.exitCode());
         String last = refused.err().get(refused.err().size() - 1);

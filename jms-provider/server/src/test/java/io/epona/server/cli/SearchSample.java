@@ -19,7 +19,7 @@ public final class SearchSample {
                     "orders", true, Map.of("retentionMs", "86400000", "indexedProperties", "customer"));
             String id = sendAndConsume(connection);
 
-            // A search names a destination, from when to when in milliseconds (0: any time), and a selector.
+            // A search names a destination, a time range in milliseconds (0: any time), and a selector.
             String search = "queue://orders 0 0 customer = 4711";
             admin.forEachRow("pastMessages", search, row -> System.out.println("found: " + row.get("state")));
             admin.forEachRow("messageTrace", id, row -> System.out.println("trace: " + row.get("event")));

@@ -48,7 +48,7 @@ class SendReceiveSystemTest {
     }
 
     @Test
-    void shouldKeepWhatWasConfirmedThroughAStop() throws IOException, InterruptedException {
+    void shouldKeepConfirmedMessagesAcrossAStop() throws IOException, InterruptedException {
         CliRun.run(String.join("\n", LINES), "send", QUEUE, "--url", url, "--transacted-batch", "3");
         broker.terminate();
         startBroker();
@@ -60,7 +60,7 @@ class SendReceiveSystemTest {
     }
 
     @Test
-    void shouldReceiveAsManyAsAskedForAndLeaveTheRest() throws IOException, InterruptedException {
+    void shouldReceiveTheRequestedCountAndLeaveTheRest() throws IOException, InterruptedException {
         CliRun.run("", "send", QUEUE, "--url", url, "--count", "250", "--size", "5");
 
         CliRun first = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "120");
@@ -79,7 +79,7 @@ class SendReceiveSystemTest {
     }
 
     @Test
-    void shouldFailIfFewerComeThanAskedFor() throws IOException, InterruptedException {
+    void shouldFailIfFewerArriveThanRequested() throws IOException, InterruptedException {
         CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "1", "--timeout", "100");
 
         assertEquals(ExitCode.FAILED, receive.exitCode());
@@ -119,7 +119,7 @@ class SendReceiveSystemTest {
     }
 
     @Test
-    void shouldSayInOneLineThatNoBrokerIsThere() throws IOException, InterruptedException {
+    void shouldReportAnUnreachableBrokerInOneLine() throws IOException, InterruptedException {
         broker.terminate();
 
         CliProcess send = CliProcess.run("x\n", "send", QUEUE, "--url", url + "?resumeTimeoutMs=500");
@@ -129,7 +129,7 @@ class SendReceiveSystemTest {
     }
 
     @Test
-    void shouldRefuseADestinationThatIsNone() throws IOException, InterruptedException {
+    void shouldRejectAnInvalidDestination() throws IOException, InterruptedException {
         CliRun send = CliRun.run("", "send", "orders", "--url", url);
 
         assertEquals(ExitCode.USAGE, send.exitCode());

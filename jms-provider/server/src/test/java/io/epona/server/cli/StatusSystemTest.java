@@ -23,7 +23,7 @@ class StatusSystemTest {
     private static final Pattern MONITORING = Pattern.compile(".*, console at (http://127\\.0\\.0\\.1:\\d+/)");
 
     @Test
-    void shouldSayByItsExitCodeHowABrokerDoes() throws Exception {
+    void shouldReportBrokerHealthInTheExitCode() throws Exception {
         String uri;
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             uri = broker.uri();
@@ -45,7 +45,7 @@ class StatusSystemTest {
     }
 
     @Test
-    void shouldNameTheLimitThatKeepsMessagesOut() throws Exception {
+    void shouldNameTheLimitThatRejectsMessages() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
@@ -84,7 +84,7 @@ class StatusSystemTest {
     }
 
     @Test
-    void shouldSayWhereItsHttpPortIs() throws Exception {
+    void shouldReportItsHttpPort() throws Exception {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0")) {
             broker.awaitReady();
             Matcher ready = MONITORING.matcher(broker.out().get(0));
@@ -107,7 +107,7 @@ class StatusSystemTest {
     }
 
     @Test
-    void shouldHaveNoHttpPortIfThatIsAskedFor() throws Exception {
+    void shouldDisableTheHttpPortOnRequest() throws Exception {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--http-port=-1")) {
             broker.awaitReady();
             assertTrue(broker.out().get(0).endsWith("nothing on disk"), broker.out()::toString);

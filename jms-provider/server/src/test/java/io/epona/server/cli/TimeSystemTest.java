@@ -80,7 +80,7 @@ class TimeSystemTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong() throws Exception {
+    void shouldDescribeTheError() throws Exception {
         fails(ExitCode.USAGE, "one of --id, --selector or --all is required", "messages", "cancel", "queue://jobs");
         fails(ExitCode.USAGE, "not in the future", "messages", "reschedule", "queue://jobs", "--all", "--to", "-2h");
         fails(ExitCode.USAGE, "allowed=now,", "messages", "reschedule", "queue://jobs", "--all", "--to", "soon");

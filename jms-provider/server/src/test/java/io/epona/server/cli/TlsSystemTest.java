@@ -62,7 +62,7 @@ class TlsSystemTest {
     }
 
     @Test
-    void shouldRefuseNamesThatAreNone() {
+    void shouldRejectInvalidNames() {
         String place = directory.toString();
         assertEquals(ExitCode.USAGE, CliRun.exitCodeOf("certificate"));
         assertEquals(

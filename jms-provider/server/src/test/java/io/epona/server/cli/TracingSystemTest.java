@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** A trace goes from who sends a message to who hears it, by OpenTelemetry's own agent. */
 class TracingSystemTest {
     private static final Path AGENT = Path.of("target/agent/opentelemetry-javaagent.jar");
-    /** With all that it knows, the agent would take longer to start than the application to end. */
+    /** With all instrumentations enabled, the agent would take longer to start than the application runs. */
     private static final List<String> OPTIONS = List.of(
             "-javaagent:" + AGENT,
             "-XX:TieredStopAtLevel=1",
@@ -30,7 +30,7 @@ class TracingSystemTest {
     private static final Pattern SPAN = Pattern.compile(".*LoggingSpanExporter - 'orders (\\w+)' : (\\w{32}) .*");
 
     @Test
-    void shouldLetATraceThroughFromSenderToListener() throws Exception {
+    void shouldPropagateATraceFromSenderToListener() throws Exception {
         assumeTrue(Files.exists(AGENT), "Maven has not fetched the agent: " + AGENT);
         Map<String, TreeSet<String>> traces = new TreeMap<>();
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();

@@ -75,7 +75,7 @@ class TxSystemTest {
     }
 
     @Test
-    void shouldReportWhatAnOperatorDecidedUntilItIsForgotten() throws Exception {
+    void shouldReportAHeuristicOutcomeUntilItIsForgotten() throws Exception {
         BranchXid committed = send(1, true);
         BranchXid rolledBack = send(2, true);
         List<String> listed = run(ExitCode.OK, "tx", "list", "--json", "--url", broker.uri());
@@ -97,9 +97,9 @@ class TxSystemTest {
         assertEquals(List.of(), run(ExitCode.OK, "tx", "list", "--url", broker.uri()));
     }
 
-    /** The answer to the first time may have been lost. */
+    /** The first response may have been lost. */
     @Test
-    void shouldSayTwiceThatABranchIsDecided() throws Exception {
+    void shouldReportTheOutcomeAgainForARepeatedDecision() throws Exception {
         BranchXid xid = send(5, true);
         run(ExitCode.OK, "tx", "commit", xid.toString(), "--url", broker.uri());
 
@@ -110,7 +110,7 @@ class TxSystemTest {
     }
 
     @Test
-    void shouldForgetADecisionThatNobodyAsksFor() throws Exception {
+    void shouldForgetAnUnclaimedHeuristicOutcome() throws Exception {
         BranchXid xid = send(6, true);
         run(ExitCode.FAILED, "tx", "forget", xid.toString(), "--url", broker.uri());
         run(ExitCode.OK, "tx", "rollback", xid.toString(), "--url", broker.uri());
@@ -122,7 +122,7 @@ class TxSystemTest {
     }
 
     @Test
-    void shouldNotWarnOfWhatATransactionManagerRollsBack() throws Exception {
+    void shouldNotWarnAboutATransactionManagerRollback() throws Exception {
         try (CliProcess process = CliProcess.start("run", "--memory", "--port", "0")) {
             String uri = process.awaitReady();
             try (XAConnection other = new EponaXAConnectionFactory(uri).createXAConnection()) {
@@ -143,7 +143,7 @@ class TxSystemTest {
     }
 
     @Test
-    void shouldRollBackWhatIsInProgress() throws Exception {
+    void shouldRollBackAnActiveBranch() throws Exception {
         BranchXid xid = send(3, false);
         run(ExitCode.FAILED, "tx", "commit", xid.toString(), "--url", broker.uri());
         run(ExitCode.OK, "tx", "rollback", xid.toString(), "--url", broker.uri());

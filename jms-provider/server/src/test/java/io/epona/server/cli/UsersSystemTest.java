@@ -63,7 +63,7 @@ class UsersSystemTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoUser() throws Exception {
+    void shouldRejectAnInvalidUser() throws Exception {
         assertEquals(ExitCode.FAILED, users("list"), "no such file");
         assertEquals(ExitCode.USAGE, users("add", "#x", "--password-file", right));
         assertEquals(ExitCode.FAILED, users("add", "x", "--iterations", "4095", "--password-file", right));
@@ -75,7 +75,7 @@ class UsersSystemTest {
     }
 
     @Test
-    void shouldSayWhetherAUserMayDoSomething() throws Exception {
+    void shouldReportWhetherAUserHasAPermission() throws Exception {
         users("add", "alice", "--roles", "shop", "--password-file", right);
         Path rights = Files.writeString(
                 directory.resolve("rights.txt"), "# rules\ndeny * send queue://a.b\nallow shop send queue://a.#\n");
@@ -107,7 +107,7 @@ class UsersSystemTest {
     }
 
     @Test
-    void shouldWriteDownWhoDidWhat() throws Exception {
+    void shouldAuditUserActions() throws Exception {
         users("add", "ops", "--roles", "admin", "--password-file", right);
         users("add", "alice", "--password-file", right);
         Path audit = directory.resolve("audit.log");
@@ -157,7 +157,7 @@ class UsersSystemTest {
     }
 
     @Test
-    void shouldReloadForACommandAndForSighup() throws Exception {
+    void shouldReloadOnCommandAndOnSighup() throws Exception {
         users("add", "ops", "--roles", "admin", "--password-file", right);
         users("add", "alice", "--password-file", right);
         Path rights =
@@ -198,7 +198,7 @@ class UsersSystemTest {
     }
 
     @Test
-    void shouldServeUsersWithTheirPasswords() throws Exception {
+    void shouldAuthenticateUsersByPassword() throws Exception {
         users("add", "alice", "--password-file", right);
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--users", file)) {
             String url = broker.awaitReady();

@@ -82,7 +82,7 @@ class BranchScenariosTest {
         }
     }
 
-    /** Receives what a queue has, and fails if that is something else, or more. */
+    /** Drains a queue and fails unless it held exactly the expected messages. */
     private void assertQueue(List<String> expected, String queue) throws Exception {
         try (Session plain = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
                 MessageConsumer consumer = plain.createConsumer(plain.createQueue(queue))) {
@@ -147,7 +147,7 @@ class BranchScenariosTest {
 
     /** Scenario 8. */
     @Test
-    void shouldKeepLockedWhatAPreparedBranchHasConsumed() throws Exception {
+    void shouldKeepMessagesOfAPreparedBranchLocked() throws Exception {
         send("in", List.of("first", "second"), 0);
         prepare(xid(1), "in", "out", List.of("1"));
         prepare(xid(2), "in", "out", List.of("2"));
@@ -170,14 +170,14 @@ class BranchScenariosTest {
         send("fresh", List.of("valid for an hour"), aheadMs / 2);
         prepare(xid(1), null, "out", List.of("1"));
         resource.commit(xid(1), false);
-        // By what it hears meanwhile the other node knows the leader's clock.
+        // Meanwhile the other node learns the leader's clock from the log.
         long startNs = System.nanoTime();
         while (System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(1_500)) {
             send("passing", List.of(""), 0);
         }
         nodes.elect(1);
         assertQueue(List.of("valid for an hour"), "fresh");
-        // Whoever asks again is told the same: the outcome is known for an hour.
+        // A repeated request gets the same response: the outcome is retained for an hour.
         resource.commit(xid(1), false);
         assertQueue(List.of("1"), "out");
     }

@@ -64,7 +64,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void shouldStepDownUnlessTheOthersAreNoQuorum() throws Exception {
+    void shouldStepDownUnlessTheOthersLackAQuorum() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             assertRun(cluster(nodes.uri(), "step-down"), 0, "node 0 stepped down, node 1 leads in term 2");
             nodes.awaitLeader(1);

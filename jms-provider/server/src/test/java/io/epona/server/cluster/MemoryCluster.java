@@ -24,7 +24,7 @@ import org.agrona.concurrent.SystemEpochClock;
  * again and again, also after the leader has changed. Now and then a node goes on from a snapshot, also between two parts.
  */
 public final class MemoryCluster {
-    /** What to tell {@link #cutOff} if all are to hear. */
+    /** Argument for {@link #cutOff} that reconnects all nodes. */
     static final int NOBODY = -1;
 
     private static final long CLUSTER_ID = 0xC1A5_7E20_0000_0001L;
@@ -43,10 +43,10 @@ public final class MemoryCluster {
     private int leader = NOBODY;
     private int deaf = NOBODY;
     private long length;
-    /** What no majority has yet; null if all that is proposed is agreed. */
+    /** Entries not yet replicated to a quorum; null if every proposal is committed. */
     private List<Entry> doubted;
 
-    /** A term that begins, or a part of a batch. */
+    /** The start of a term, or a part of a batch. */
     private record Entry(long term, int leader, Place place, int part, boolean isLast, byte[] bytes) {}
 
     public MemoryCluster(Random random) {
@@ -59,7 +59,7 @@ public final class MemoryCluster {
         return node;
     }
 
-    /** What the machine of a node takes for the time of day from now on. */
+    /** Sets a node's wall clock. */
     void setClock(int node, EpochClock clock) {
         clocks.put(node, clock);
     }
@@ -80,28 +80,28 @@ public final class MemoryCluster {
         return member == null ? 0 : member.activeEffectsVersion();
     }
 
-    /** How many bytes were agreed on. */
+    /** Number of committed bytes. */
     synchronized long length() {
         return length;
     }
 
-    /** From now on what is proposed reaches a minority. */
+    /** From now on proposals reach only a minority. */
     synchronized void doubt() {
         doubted = new ArrayList<>();
     }
 
-    /** How many bytes were proposed since. */
+    /** Number of bytes proposed since {@link #doubt}. */
     synchronized long doubtedLength() {
         return doubted.stream().mapToLong(entry -> entry.bytes().length).sum();
     }
 
-    /** The minority is heard in the next election; if this is not called before, what it has never happened. */
+    /** Lets the minority's entries survive the next election. Without this call they are discarded. */
     synchronized void settle() {
         doubted.forEach(this::add);
         doubted = null;
     }
 
-    /** A node learns that it leads no more, and nothing else. */
+    /** Notifies a node only that it is no longer the leader. */
     void depose(int node) {
         Node former;
         synchronized (this) {
@@ -117,7 +117,7 @@ public final class MemoryCluster {
         add(new Entry(term, node, null, 0, false, null));
     }
 
-    /** Lets one node hear nothing from here on, or {@link #NOBODY}, so that all hear what there is. */
+    /** Isolates one node from now on. With {@link #NOBODY}, all nodes catch up. */
     synchronized void cutOff(int node) {
         deaf = node;
         notifyAll();
@@ -184,7 +184,7 @@ public final class MemoryCluster {
             parts.add(new Entry(0, 0, place, parts.size(), end == batch.length, bytes));
             start = end;
         } while (start < batch.length);
-        // A former leader's proposals may come into the log as if they were the next one's.
+        // A former leader's proposals may enter the log as if they were the next leader's.
         Consumer<Entry> taker = doubted == null ? this::add : doubted::add;
         if (random.nextInt(4) == 0) {
             parts.subList(0, random.nextInt(parts.size() + 1)).forEach(taker);

@@ -29,9 +29,9 @@ final class MemoryNodes implements AutoCloseable {
     private final List<BrokerNode> nodes = new ArrayList<>();
 
     /**
-     * Starts all. None leads before one is elected.
+     * Starts all nodes. There is no leader until one is elected.
      *
-     * @param settings that all nodes have
+     * @param settings common to all nodes
      */
     MemoryNodes(Path directory, MemoryCluster cluster, UnaryOperator<BrokerBuilder> settings) throws IOException {
         this.directory = directory;
@@ -44,7 +44,7 @@ final class MemoryNodes implements AutoCloseable {
         }
     }
 
-    /** Starts a node again that was stopped. */
+    /** Restarts a stopped node. */
     void start(int node) {
         BrokerBuilder own = settings.apply(EponaBroker.builder())
                 .dataDirectory(directory(node))
@@ -60,7 +60,7 @@ final class MemoryNodes implements AutoCloseable {
         return ports.get(node);
     }
 
-    /** Where clients find whichever node leads. */
+    /** The URI at which clients find the current leader. */
     String uri() {
         return ports.stream().map(port -> "localhost:" + port).collect(Collectors.joining(",", "epona://", ""));
     }
@@ -79,7 +79,7 @@ final class MemoryNodes implements AutoCloseable {
         }
     }
 
-    /** Has a node lead, and waits until it does. */
+    /** Elects a node and waits until it is the leader. */
     void elect(int node) {
         cluster.elect(node);
         await(() -> nodes.get(node).serving().isPresent(), "node serves: " + node);

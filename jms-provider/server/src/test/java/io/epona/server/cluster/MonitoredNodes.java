@@ -35,7 +35,7 @@ public final class MonitoredNodes implements AutoCloseable {
     private final List<HttpPort> httpPorts = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
 
-    /** @param users their file, null for none */
+    /** @param users the users file, null for none */
     public MonitoredNodes(Path directory, Path users) throws Exception {
         for (int node = 0; node < MemoryNodes.COUNT; node++) {
             Configuration configuration = Configuration.defaults()
@@ -61,7 +61,7 @@ public final class MonitoredNodes implements AutoCloseable {
         return cluster;
     }
 
-    /** Has a node lead, and waits until it alone is ready. */
+    /** Elects a node and waits until it is the only ready one. */
     public void elect(int leader) {
         cluster.elect(leader);
         awaitLeader(leader);
@@ -81,7 +81,7 @@ public final class MonitoredNodes implements AutoCloseable {
         nodes.get(node).close();
     }
 
-    /** Where clients find whichever node leads. */
+    /** The URI at which clients find the current leader. */
     String uri() {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",", "epona://", ""));
     }
@@ -90,7 +90,7 @@ public final class MonitoredNodes implements AutoCloseable {
         return "epona://127.0.0.1:" + ports.get(node);
     }
 
-    /** Of a node's console. */
+    /** The URL of a node's console. */
     public String url(int node) {
         return httpPorts.get(node).url();
     }

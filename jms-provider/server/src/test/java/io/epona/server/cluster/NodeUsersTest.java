@@ -36,7 +36,7 @@ class NodeUsersTest {
     }
 
     @Test
-    void shouldKnowFromTheFirstMomentWhoCameAndWentWhileItFollowed() throws Exception {
+    void shouldApplyUserChangesMadeAsFollowerImmediatelyOnFailover() throws Exception {
         add("alice");
         MemoryCluster cluster = new MemoryCluster(new Random(1));
         CompletableFuture<EponaBroker> serving = new CompletableFuture<>();
@@ -61,7 +61,7 @@ class NodeUsersTest {
         }
     }
 
-    /** The node makes its journal after it has read its users. */
+    /** The node creates its journal after it has read its users. */
     private static void awaitFile(Path file) {
         long startNs = System.nanoTime();
         while (!Files.exists(file)) {

@@ -57,7 +57,7 @@ class OrderAndPastTakeOverTest {
     }
 
     @Test
-    void shouldLeaveAGroupWithItsConsumerUntilThatEnds() {
+    void shouldKeepAGroupWithItsConsumerUntilItCloses() {
         try (JMSContext other = connect()) {
             JMSConsumer second;
             try (JMSContext holder = connect()) {

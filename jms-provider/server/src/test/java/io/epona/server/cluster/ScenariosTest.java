@@ -45,25 +45,25 @@ import org.junit.jupiter.api.io.TempDir;
  * <tr><td>1</td><td>The leader stands still while another takes over, and goes on.</td>
  *     <td>{@code ClusterKillSystemTest}: "leader paused"; {@link TakeOverTest}: {@code shouldHandOutNothing…}</td></tr>
  * <tr><td>2</td><td>The leader is killed between agreement and confirmation.</td>
- *     <td>{@link #shouldHaveAMessageOnceWhoseConfirmationIsLost}</td></tr>
+ *     <td>{@link #shouldStoreAMessageOnceWhenItsConfirmationIsLost}</td></tr>
  * <tr><td>3</td><td>A minority has a batch, and the leader is killed.</td>
- *     <td>{@link #shouldHaveAMessageOnceThatAMinorityHad}</td></tr>
+ *     <td>{@link #shouldStoreAMessageOnceThatOnlyAMinorityHad}</td></tr>
  * <tr><td>4</td><td>A former leader's batch comes into the log of the next term.</td>
- *     <td>{@link #shouldPassOverWhatAFormerLeaderProposes}</td></tr>
+ *     <td>{@link #shouldIgnoreProposalsOfAFormerLeader}</td></tr>
  * <tr><td>5</td><td>The leader stands still for so long that its way into the log is closed.</td>
  *     <td>{@code AeronAgreementTest} of the module {@code cluster-aeron}</td></tr>
  * <tr><td>6</td><td>A node loses power while it writes a batch, right after a snapshot.</td>
- *     <td>{@link #shouldWriteAgainWhatALossOfPowerHasTorn}, {@code AeronAgreementTest}</td></tr>
+ *     <td>{@link #shouldRewriteDataTornByAPowerLoss}, {@code AeronAgreementTest}</td></tr>
  * <tr><td>7</td><td>The leader is killed with a large transaction in progress, or prepared.</td>
  *     <td>{@link #shouldKeepNothingOfALargeTransactionInProgress}, {@link BranchScenariosTest}</td></tr>
  * <tr><td>8</td><td>What a prepared branch has locked is copied on, and another node takes over.</td>
  *     <td>{@link BranchScenariosTest}</td></tr>
  * <tr><td>9</td><td>The log that told of a consumer is dropped, and another node takes over.</td>
- *     <td>{@link #shouldKeepMessagesForAConsumerOfWhichTheLogToldLongAgo}</td></tr>
+ *     <td>{@link #shouldKeepMessagesForAConsumerRecordedLongAgo}</td></tr>
  * <tr><td>10</td><td>Non-persistent messages are held, and the next leader's clock is behind.</td>
  *     <td>{@link #shouldNotConfuseOldMessagesWithNewOnes}</td></tr>
  * <tr><td>11</td><td>Snapshots lie between the parts of a long message, and all nodes start anew.</td>
- *     <td>{@link #shouldPutLongMessagesTogetherFromSnapshots}</td></tr>
+ *     <td>{@link #shouldReassembleLargeMessagesFromSnapshots}</td></tr>
  * <tr><td>12</td><td>One of two nodes that have a commit loses its disk, the other one dies.</td>
  *     <td>{@code ClusterJoinSystemTest}</td></tr>
  * <tr><td>13</td><td>The leader is cut off together with clients, which go on.</td>
@@ -79,7 +79,7 @@ class ScenariosTest {
     private static final int SEGMENT_LENGTH = 65_536;
     private static final int TIMEOUT_MS = 30_000;
     private static final int GRACE_MS = 120_000;
-    /** Much more than nodes have to say of anything but messages. */
+    /** Much larger than any record that is not a message. */
     private static final int LONG = 20_000;
 
     private static final int VERY_LONG = 15 << 20;
@@ -130,7 +130,7 @@ class ScenariosTest {
         return number + " " + "x".repeat(LONG);
     }
 
-    /** Receives what a queue has, and fails if that is something else, or more. */
+    /** Drains a queue and fails unless it held exactly the expected messages. */
     private static void assertReceived(List<String> expected, JMSConsumer consumer) {
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < expected.size(); i++) {
@@ -150,7 +150,7 @@ class ScenariosTest {
 
     /** Scenario 2. */
     @Test
-    void shouldHaveAMessageOnceWhoseConfirmationIsLost() throws Exception {
+    void shouldStoreAMessageOnceWhenItsConfirmationIsLost() throws Exception {
         try (JMSContext context = connect()) {
             send(context, "orders", text(1));
             cluster.cutOff(0);
@@ -168,7 +168,7 @@ class ScenariosTest {
 
     /** Scenario 3. */
     @Test
-    void shouldHaveAMessageOnceThatAMinorityHad() throws Exception {
+    void shouldStoreAMessageOnceThatOnlyAMinorityHad() throws Exception {
         try (JMSContext context = connect()) {
             send(context, "orders", text(0));
             for (int round = 1; round <= 4; round++) {
@@ -190,7 +190,7 @@ class ScenariosTest {
 
     /** Scenario 4. */
     @Test
-    void shouldPassOverWhatAFormerLeaderProposes() throws Exception {
+    void shouldIgnoreProposalsOfAFormerLeader() throws Exception {
         try (JMSContext context = connect()) {
             send(context, "orders", text(1));
             cluster.cutOff(0);
@@ -215,9 +215,9 @@ class ScenariosTest {
         }
     }
 
-    /** Scenario 6. What a node that follows has written since the last snapshot need not be on its disk. */
+    /** Scenario 6. A follower's writes since the last snapshot may not be on its disk. */
     @Test
-    void shouldWriteAgainWhatALossOfPowerHasTorn() throws Exception {
+    void shouldRewriteDataTornByAPowerLoss() throws Exception {
         Random random = new Random(Long.getLong("epona.seed", 7));
         List<String> sent = new ArrayList<>();
         for (int round = 0; round < 6; round++) {
@@ -285,7 +285,7 @@ class ScenariosTest {
         boolean holds() throws IOException;
     }
 
-    /** Sends and receives until something is so. */
+    /** Sends and receives until the condition holds. */
     private void pass(Condition condition) throws IOException {
         try (JMSContext context = connect()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("passing"));
@@ -300,7 +300,7 @@ class ScenariosTest {
         }
     }
 
-    /** A log that grows fast keeps dropped files to write over them; they go when it has rested for a second. */
+    /** A fast-growing log keeps dropped files for recycling, and deletes them after one idle second. */
     private static void rest(Condition condition) throws IOException {
         long startNs = System.nanoTime();
         while (!condition.holds() && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(2)) {
@@ -310,7 +310,7 @@ class ScenariosTest {
 
     /** Scenario 9. */
     @Test
-    void shouldKeepMessagesForAConsumerOfWhichTheLogToldLongAgo() throws Exception {
+    void shouldKeepMessagesForAConsumerRecordedLongAgo() throws Exception {
         try (FrameProxy proxy = new FrameProxy(nodes.port(0));
                 JMSContext holder =
                         new EponaConnectionFactory(proxy.uri()).createContext(JMSContext.CLIENT_ACKNOWLEDGE);
@@ -364,7 +364,7 @@ class ScenariosTest {
 
     /** Scenario 11. A node without files has nothing but the log. */
     @Test
-    void shouldPutLongMessagesTogetherFromSnapshots() throws Exception {
+    void shouldReassembleLargeMessagesFromSnapshots() throws Exception {
         byte[] body = new byte[VERY_LONG];
         new Random(1).nextBytes(body);
         try (JMSContext context = connect()) {

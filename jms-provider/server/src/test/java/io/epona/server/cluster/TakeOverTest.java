@@ -58,7 +58,7 @@ class TakeOverTest {
     private static final int ELECTIONS = 12;
     private static final int KEPT = 40;
 
-    /** So many batches a leader has agreed on before the next is elected. */
+    /** Number of batches that a leader commits before the next one is elected. */
     private static final int BATCHES = 30;
 
     @TempDir
@@ -86,7 +86,7 @@ class TakeOverTest {
     }
 
     @Test
-    void shouldLoseAndDoubleNothingWhateverNodeLeads() throws Exception {
+    void shouldNeitherLoseNorDuplicateAcrossFailovers() throws Exception {
         Future<?> producer = applications.submit(this::produce);
         List<Future<?>> movers = List.of(applications.submit(this::move), applications.submit(this::move));
         for (int i = 1; i <= ELECTIONS; i++) {
@@ -116,7 +116,7 @@ class TakeOverTest {
     }
 
     @Test
-    void shouldHaveClientsNoticeADeadMachineSoon() throws Exception {
+    void shouldLetClientsDetectADeadHostQuickly() throws Exception {
         AtomicLong heartbeatMs = new AtomicLong();
         MemoryNodes.await(() -> nodes.node(0).serving().isPresent(), "node serves");
         try (FrameProxy proxy =
@@ -138,9 +138,9 @@ class TakeOverTest {
         assertEquals(1_000, heartbeatMs.get());
     }
 
-    /** It does not know that another was elected, which has given the message to somebody else. */
+    /** The old leader does not know that a new one was elected and has delivered the message to another consumer. */
     @Test
-    void shouldHandOutNothingBeforeALeaderKnowsThatItStillIs() throws Exception {
+    void shouldNotDeliverUntilLeadershipIsConfirmed() throws Exception {
         MemoryNodes.await(() -> nodes.node(0).serving().isPresent(), "node serves");
         String former = nodes.node(0).serving().orElseThrow().uri();
         String options = "?prefetchMessages=0&resumeTimeoutMs=1000&requestTimeoutMs=1000";
@@ -156,16 +156,16 @@ class TakeOverTest {
                         "1", other.createConsumer(other.createQueue("once")).receiveBody(String.class, 30_000));
             }
 
-            // Whether there is a message is what the node cannot say any more.
+            // The node can no longer tell whether a message is available.
             assertThrows(JMSRuntimeException.class, () -> consumer.receive(1_000));
         } finally {
             cluster.cutOff(MemoryCluster.NOBODY);
         }
     }
 
-    /** Positions in the log are other ones on each node. */
+    /** Log positions differ between nodes. */
     @Test
-    void shouldGoOnWithAReplayOnAnotherNode() throws Exception {
+    void shouldContinueAReplayOnAnotherNode() throws Exception {
         int count = 200;
         try (JMSContext context = factory.createContext();
                 EponaAdmin admin = EponaAdmin.connect(uri)) {
@@ -192,7 +192,7 @@ class TakeOverTest {
     }
 
     @Test
-    void shouldGoOnWithASubscriptionThatBeganInThePast() throws Exception {
+    void shouldContinueASubscriptionThatStartedInHistory() throws Exception {
         try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED);
                 JMSContext reader = factory.createContext();
                 EponaAdmin admin = EponaAdmin.connect(uri)) {
@@ -220,9 +220,9 @@ class TakeOverTest {
         context.commit();
     }
 
-    /** A quarter of the transactions are committed and a quarter rolled back; about the others the nodes must ask. */
+    /** A quarter of the transactions are committed and a quarter rolled back; the nodes must check the others. */
     @Test
-    void shouldAskHowTransactionsEndedWhateverNodeLeads() throws Exception {
+    void shouldCheckTransactionOutcomesAcrossFailovers() throws Exception {
         int count = 400;
         CheckSettings settings = CheckSettings.of(uri, "shop").askingAfter(1);
         TransactionChecker checker = id -> Integer.parseInt(id) % 2 == 0 ? Outcome.COMMITTED : Outcome.ROLLED_BACK;
@@ -273,7 +273,7 @@ class TakeOverTest {
         }
     }
 
-    /** Ends when nothing comes any more. */
+    /** Returns when no more messages arrive. */
     private void move() {
         try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
@@ -284,7 +284,7 @@ class TakeOverTest {
         }
     }
 
-    /** Each node, started alone on its own files, has the same messages, and files that are not much longer than these. */
+    /** Each node, started standalone on its own files, has the same messages and files not much larger than those. */
     private void assertEverybodyHasWhatIsLeft() throws Exception {
         nodes.awaitSame();
         nodes.close();

@@ -33,13 +33,13 @@ import java.util.function.BooleanSupplier;
  * second one has taken over, in memory. It stands in for the broker of a test whose subject is something else.
  */
 public final class Twin {
-    /** Whether tests are to use it. */
+    /** Whether tests run with a twin. */
     public static final boolean IS_ON = Boolean.getBoolean("epona.twin");
 
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** What was agreed outlives the nodes. */
+    /** The committed log outlives the nodes. */
     private final MemoryCluster cluster = new MemoryCluster(new Random(1));
 
     private BrokerNode leader;
@@ -48,10 +48,10 @@ public final class Twin {
     private Path followerData;
 
     /**
-     * Starts both, or starts them again.
+     * Starts or restarts both nodes.
      *
-     * @param settings of the one that is to serve
-     * @param same settings for the other one, on a directory of its own
+     * @param settings for the leader
+     * @param same applies the same settings to the follower, which has its own directory
      */
     public EponaBroker start(BrokerBuilder settings, Path data, BrokerBuilder same, Path sameData) {
         leaderData = data;
@@ -63,7 +63,7 @@ public final class Twin {
         return leader.serving().orElseThrow();
     }
 
-    /** Stops both, and fails if one has what the other has not. */
+    /** Stops both nodes, and fails if their contents differ. */
     public void stop() throws Exception {
         leader.close();
         await(
@@ -78,14 +78,14 @@ public final class Twin {
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             awaitSame(this::onDisk, () -> inMemory(admin));
         } catch (JMSSecurityException e) {
-            // Only the broker's users could ask.
+            // Only an authenticated user could query the broker.
             assertEquals(List.of(), broker.failure().stream().toList());
         } finally {
             follower.close();
         }
     }
 
-    /** Files are written, and messages returned or expired, a moment after that was agreed. */
+    /** Files are written, and messages requeued or expired, shortly after the commit. */
     private static <T> void awaitSame(Callable<T> expected, Callable<T> actual) throws Exception {
         long startNs = System.nanoTime();
         while (!expected.call().equals(actual.call()) && System.nanoTime() - startNs < LIMIT_NS) {
@@ -158,7 +158,7 @@ public final class Twin {
 
         @Override
         public void onBatch(RecordView view, long syncedPosition) {
-            // It says nothing of messages.
+            // Irrelevant to messages.
         }
 
         @Override

@@ -48,7 +48,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldHaveDefaultsThatItAllows() throws Exception {
+    void shouldHaveValidDefaults() throws Exception {
         for (ConfigKey key : ConfigKey.values()) {
             if (!key.defaultText().isEmpty()) {
                 assertTrue(key.rule().accepts().test(key.defaultText()), key.key());
@@ -63,7 +63,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldReadWhatTheFileSays() throws Exception {
+    void shouldReadSettingsFromTheFile() throws Exception {
         Configuration configuration = read(
                 "# a comment",
                 "",
@@ -83,7 +83,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldReadFilesAsPeopleSaveThem() throws Exception {
+    void shouldReadFilesAsEditorsSaveThem() throws Exception {
         String text = "host=\"a b\"\r\nmemory=TRUE\r\ndurability='Fsync'\r\ndata=\" st\u00e4lle \"\r\n";
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             Path file = Files.writeString(directory.resolve("saved"), "\uFEFF" + text, charset);
@@ -102,7 +102,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldLetTheFirstPatternCountThatFits() throws Exception {
+    void shouldUseTheFirstMatchingPattern() throws Exception {
         DestinationSettings settings = read(
                         "destinations.orders.#.maxDeliveries=5",
                         "destinations.#.redeliveryDelayMs=100",
@@ -120,7 +120,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldRefuseUnknownKeysAndSuggestTheNearest() {
+    void shouldRejectUnknownKeysAndSuggestTheNearest() {
         assertEquals(
                 "unknown key: key=prot nearest=port file=" + directory.resolve("epona.properties") + " line=2",
                 refusal("host=x", "prot=1"));
@@ -135,7 +135,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldRefuseValuesOutOfTheirRange() {
+    void shouldRejectValuesOutOfRange() {
         assertEquals(
                 "value not allowed: key=port value=65536 allowed=0..65535 file=" + directory.resolve("epona.properties")
                         + " line=1",
@@ -162,7 +162,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void shouldRefuseAKeyThatIsThereTwiceAndAFileThatIsNotThere() {
+    void shouldRejectADuplicateKeyAndAMissingFile() {
         assertTrue(refusal("port=1", "port=1").startsWith("duplicate key: key=port"));
         assertThrows(ConfigException.class, () -> Configuration.read(directory.resolve("missing")));
         assertTrue(refusal("host=\\u12").contains("line=1"));

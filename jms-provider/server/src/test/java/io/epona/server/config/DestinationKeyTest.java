@@ -29,7 +29,7 @@ class DestinationKeyTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeTheSameValuesForOneDestination(DestinationKey key) {
+    void shouldAcceptTheSameValuesForOneDestination(DestinationKey key) {
         for (String value : VALUES) {
             assertEquals(key.rule().accepts().test(value), isProperty(key.key(), value), value);
         }

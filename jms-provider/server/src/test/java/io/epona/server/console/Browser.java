@@ -63,7 +63,7 @@ final class Browser implements AutoCloseable {
         return candidates.filter(Files::isExecutable).findFirst();
     }
 
-    /** @param profile a directory that goes afterwards */
+    /** @param profile a temporary directory */
     static Browser start(Path program, Path profile) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
@@ -90,7 +90,7 @@ final class Browser implements AutoCloseable {
             }
             assertTrue(line != null, "browser did not start");
             String address = line.substring(LISTENING.length());
-            // What else it says would fill the pipe.
+            // Drain the remaining output, which would otherwise fill the pipe.
             Thread reader = new Thread(() -> out.lines().forEach(each -> {}), "browser-output");
             reader.setDaemon(true);
             reader.start();
@@ -101,7 +101,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Puts the parts of each answer together. */
+    /** Reassembles fragmented responses. */
     private final class Listener implements WebSocket.Listener {
         private final StringBuilder text = new StringBuilder();
 
@@ -132,7 +132,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Opens a page anew. */
+    /** Loads a page from scratch. */
     void open(String url) throws IOException, InterruptedException {
         ask("Page.navigate", Map.of("url", "about:blank"));
         ask("Page.navigate", Map.of("url", url));
@@ -161,7 +161,7 @@ final class Browser implements AutoCloseable {
         await("document.body.innerText.includes(" + Json.quoted(text) + ")");
     }
 
-    /** Presses a key: its name, and the text that it makes, empty for none. */
+    /** Presses a key, given its name and the text it produces (empty for none). */
     void press(String key, String text) throws IOException, InterruptedException {
         int code = key.equals("Tab") ? '\t' : key.equals("Enter") ? '\r' : 0;
         ask(
@@ -170,12 +170,12 @@ final class Browser implements AutoCloseable {
         ask("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
     }
 
-    /** Types into what has the focus. */
+    /** Types into the focused element. */
     void type(String text) throws IOException, InterruptedException {
         ask("Input.insertText", Map.of("text", text));
     }
 
-    /** Looks through a window of this width, and in the system's light or dark colours. */
+    /** Sets the viewport width and the light or dark colour scheme. */
     void look(int width, boolean isDark) throws IOException, InterruptedException {
         ask(
                 "Emulation.setDeviceMetricsOverride",
@@ -187,7 +187,7 @@ final class Browser implements AutoCloseable {
                         List.of(Map.of("name", "prefers-color-scheme", "value", isDark ? "dark" : "light"))));
     }
 
-    /** Takes a picture, for people to look at. */
+    /** Takes a screenshot for manual review. */
     void photograph(Path file) throws IOException, InterruptedException {
         Files.createDirectories(file.getParent());
         Files.write(

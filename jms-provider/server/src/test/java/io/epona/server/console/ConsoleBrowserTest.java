@@ -53,7 +53,7 @@ class ConsoleBrowserTest {
         }
     }
 
-    /** Photographs what is shown, in all widths and colours; nothing must be wider than the window. */
+    /** Takes screenshots in all widths and colour schemes, and checks that nothing overflows the window. */
     private static void look(String name) throws Exception {
         for (int width : new int[] {PHONE, WIDE}) {
             for (boolean isDark : new boolean[] {true, false}) {
@@ -73,7 +73,7 @@ class ConsoleBrowserTest {
                 + button + "').click()";
     }
 
-    /** What a broker says that a slow consumer, a full dead-letter queue and a lost transaction manager have brought down. */
+    /** The status of a broker degraded by a slow consumer, a full dead-letter queue and a lost transaction manager. */
     private static BrokerView trouble(BrokerView well) {
         Map<String, Object> status = new LinkedHashMap<>(well.status());
         status.put("preparedBranches", 1L);
@@ -86,7 +86,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void shouldShowOnTheFirstScreenWhatIsWrong() throws Exception {
+    void shouldShowProblemsOnTheFirstScreen() throws Exception {
         Route troubled = new Route("GET", "/api/overview", request -> {
             BrokerView view = BrokerView.of(request.login().admin());
             return BrokerPages.overview(trouble(view));
@@ -132,7 +132,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void shouldFindItsWayAmongManyQueuesByKeyboard() throws Exception {
+    void shouldNavigateManyQueuesByKeyboard() throws Exception {
         try (HttpRig rig = new HttpRig(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             for (int i = 100; i < 220; i++) {
@@ -160,7 +160,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void shouldMakeASchedule() throws Exception {
+    void shouldCreateASchedule() throws Exception {
         try (HttpRig rig = new HttpRig(null).start()) {
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/schedules");
@@ -183,7 +183,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void shouldMakeASubscriptionThatBeginsInThePast(@TempDir Path directory) throws Exception {
+    void shouldCreateASubscriptionThatStartsInHistory(@TempDir Path directory) throws Exception {
         try (HttpRig rig = new HttpRig(null).onDisk(directory.resolve("data")).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));
@@ -202,7 +202,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void shouldSendADeadLetterBackOnlyWhenToldTwice() throws Exception {
+    void shouldRequeueADeadLetterOnlyAfterConfirmation() throws Exception {
         try (HttpRig rig = new HttpRig(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());
                 JMSContext context =

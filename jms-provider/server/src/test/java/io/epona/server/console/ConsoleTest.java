@@ -49,7 +49,7 @@ class ConsoleTest {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    /** Asks, and checks that the answer is as described. */
+    /** Sends a request and checks the response against the API description. */
     private static Map<?, ?> ask(HttpRig rig, String method, String path) throws Exception {
         return described(rig.ask(method, path, null));
     }
@@ -74,7 +74,7 @@ class ConsoleTest {
     }
 
     @Test
-    void shouldAnswerAsDescribed() throws Exception {
+    void shouldRespondAsDocumented() throws Exception {
         try (HttpRig rig = new HttpRig(null).start();
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             context.setClientID("billing");
@@ -184,7 +184,7 @@ class ConsoleTest {
     }
 
     @Test
-    void shouldDescribeAllThatThereIs() throws Exception {
+    void shouldDocumentEveryRoute() throws Exception {
         Set<String> described = new TreeSet<>();
         ((Map<?, ?>) description().get("paths"))
                 .forEach((path, methods) -> ((Map<?, ?>) methods)
@@ -199,7 +199,7 @@ class ConsoleTest {
     }
 
     @Test
-    void shouldSendDeadLettersBackWhereTheyCameFrom() throws Exception {
+    void shouldReturnDeadLettersToTheirOrigin() throws Exception {
         try (HttpRig rig = new HttpRig(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());
                 JMSContext context =
@@ -250,7 +250,7 @@ class ConsoleTest {
     }
 
     @Test
-    void shouldAllowWhatTheBrokerAllows() throws Exception {
+    void shouldEnforceBrokerPermissions() throws Exception {
         Path users = directory.resolve("users.txt");
         HttpRig.addUser(users, "alice");
         HttpRig.addUser(users, "watch", "monitor");
@@ -267,7 +267,7 @@ class ConsoleTest {
     }
 
     @Test
-    void shouldServeEachFileThatThePagesNameAndPutTextInAsText() throws Exception {
+    void shouldServeEveryReferencedFileAndInsertTextAsText() throws Exception {
         Set<String> there = Console.routes().stream().map(Route::path).collect(Collectors.toSet());
         int count = 0;
         for (StaticFile file : StaticFile.ALL) {

@@ -102,7 +102,7 @@ class IndirectRightsTest {
     }
 
     @Test
-    void shouldBrowseOverHttpByTheRightToBrowse() throws Exception {
+    void shouldBrowseOverHttpWithTheBrowsePermission() throws Exception {
         send("orders", 0);
 
         assertTrue(

@@ -34,7 +34,7 @@ class LargeMessagesSystemTest {
     private Path directory;
 
     @Test
-    void shouldSurviveLargeResponsesAndSlowClientsWithAHeapOf512MiB() throws Exception {
+    void shouldSurviveLargeResponsesAndSlowClientsWithASmallHeap() throws Exception {
         List<String> options = List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError");
         try (CliProcess broker = CliProcess.startJvm(
                 options, EponaCli.class.getName(), "run", "--data", directory.toString(), "--port", "0")) {

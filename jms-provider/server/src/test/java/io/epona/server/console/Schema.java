@@ -18,7 +18,7 @@ public final class Schema {
         this.document = document;
     }
 
-    /** Maps, lists, text, numbers, truth values and null. */
+    /** Parses into maps, lists, strings, numbers, booleans and null. */
     public static Object parse(String json) throws IOException {
         try (JsonParser parser = new JsonFactory().createParser(json)) {
             parser.nextToken();
@@ -59,7 +59,7 @@ public final class Schema {
         }
     }
 
-    /** What is not as a schema says, one line each. */
+    /** The schema violations, one per line. */
     List<String> differences(Map<?, ?> schema, Object value, String where) {
         if (schema.get("$ref") instanceof String reference) {
             Object target = document;

@@ -28,7 +28,7 @@ class SystemCheckTest {
     }
 
     @Test
-    void shouldSayNothingWhereNothingIsKnownOrWrong() throws IOException {
+    void shouldReportNothingWhenUnknownOrFine() throws IOException {
         assertEquals(List.of(), subjects(10_000, GIB));
 
         write("proc/17/limits", "Max open files            11657                11657                files\n");
@@ -43,7 +43,7 @@ class SystemCheckTest {
     }
 
     @Test
-    void shouldSeeWhatTheSystemKeepsFromTheBroker() throws IOException {
+    void shouldDetectSystemLimitsOnTheBroker() throws IOException {
         write("sys/devices/system/clocksource/clocksource0/current_clocksource", "hpet\n");
         write("proc/17/limits", "Max open files            1024                 1024                 files\n");
         write("proc/17/cgroup", "0::/system.slice/epona.service\n");

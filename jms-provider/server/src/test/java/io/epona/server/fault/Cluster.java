@@ -107,7 +107,7 @@ final class Cluster implements AutoCloseable {
         return nodes.stream().filter(other -> other != node).toList();
     }
 
-    /** Fails at the deadline, or as soon as a node has exited by itself. */
+    /** Fails at the deadline, or as soon as a node exits unexpectedly. */
     void await(String what, BooleanSupplier condition) {
         long startNs = System.nanoTime();
         while (true) {
@@ -122,7 +122,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Lets a fault last. */
+    /** Keeps a fault active for this long. */
     void hold(long durationMs) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
         await("the fault is over", () -> System.nanoTime() - endNs >= 0);

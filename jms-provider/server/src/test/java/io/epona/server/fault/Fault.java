@@ -7,7 +7,7 @@ package io.epona.server.fault;
  * @param action injects the fault into a healthy cluster under load, and lifts it; it repairs nothing
  */
 record Fault(String name, Needs needs, Action action) {
-    /** Each includes those before it. */
+    /** Each level includes the preceding ones. */
     enum Needs {
         PROCESSES,
         /** Root, to create namespaces and mount file systems. */

@@ -42,7 +42,7 @@ final class FaultRun {
             LOGGER.error("round FAILED", e);
             table.print();
             WallClock.print("round FAILED, rerun with " + settings.replay(seed));
-            // The clients of that round are still at work.
+            // The clients of that round are still running.
             System.exit(1);
         }
         table.print();

@@ -64,7 +64,7 @@ enum FileKind {
         return Long.parseLong(file.getFileName().toString().split("[-.]")[0]);
     }
 
-    /** Where a file of the Raft log starts. */
+    /** The start position of a Raft log file. */
     static long position(Path file) {
         return Long.parseLong(file.getFileName().toString().split("[-.]")[1]);
     }

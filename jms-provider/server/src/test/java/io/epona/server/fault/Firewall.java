@@ -24,7 +24,7 @@ final class Firewall {
                         + "ct direction original meta mark != 0 ct mark set meta mark; }; }");
     }
 
-    /** What a node's command starts with. */
+    /** The prefix of a node's command. */
     static List<String> prefix(Node node) {
         return List.of("setpriv", "--regid", Integer.toString(group(node)), "--clear-groups");
     }

@@ -41,7 +41,7 @@ final class Node {
     private List<String> java;
     private long lastActionNs;
 
-    /** Null while the test has the node stopped. */
+    /** Null while the test keeps the node stopped. */
     private volatile Process process;
 
     /** @param directory of the cluster, with its {@code epona.conf} */
@@ -140,7 +140,7 @@ final class Node {
         note("SIG" + name);
     }
 
-    /** Fails if the process has exited by itself. */
+    /** Fails if the process has exited unexpectedly. */
     void checkAlive() {
         Process current = process;
         if (current != null && !current.isAlive()) {

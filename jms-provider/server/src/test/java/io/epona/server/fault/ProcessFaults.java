@@ -33,7 +33,7 @@ final class ProcessFaults {
                 new Fault("left-behind", Needs.PROCESSES, ProcessFaults::leaveBehind));
     }
 
-    /** The node is restarted at once, as by a supervisor, or after the others have gone on without it. */
+    /** The node is restarted at once, as by a supervisor, or after the others have continued without it. */
     private static void kill(Rig rig, Node node) throws Exception {
         node.kill();
         if (rig.random.nextBoolean()) {
@@ -89,7 +89,7 @@ final class ProcessFaults {
         node.resume();
     }
 
-    /** A follower is away until the others have purged the Raft log that it would need to catch up. */
+    /** A follower is down until the others have purged the Raft log that it would need to catch up. */
     private static void leaveBehind(Rig rig) throws Exception {
         Node node = rig.follower();
         boolean isKilled = rig.random.nextBoolean();

@@ -59,13 +59,13 @@ final class Rig {
         return pick(cluster.others(leader()));
     }
 
-    /** The leader as often as a follower. */
+    /** Picks the leader as often as a follower. */
     Node anyNode() {
         Node follower = follower();
         return random.nextBoolean() ? leader() : follower;
     }
 
-    /** Lets a fault last for longer than any node takes to notice it. */
+    /** Keeps a fault active for longer than any node takes to detect it. */
     void outlastTimeout() {
         cluster.hold(heartbeatTimeoutMs + random.nextInt(heartbeatTimeoutMs / 2, heartbeatTimeoutMs));
     }

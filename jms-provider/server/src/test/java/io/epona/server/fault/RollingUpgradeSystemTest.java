@@ -97,7 +97,7 @@ class RollingUpgradeSystemTest {
 
     private void upgrade(Node leader, List<Node> followers) throws Exception {
         restart(followers.get(0), false);
-        // Until the new format is activated, a node may go back.
+        // Until the new format is activated, a node may be downgraded.
         restart(followers.get(0), true);
         restart(followers.get(0), false);
         restart(followers.get(1), false);

@@ -24,7 +24,7 @@ final class Round {
         this.available = available;
     }
 
-    /** @param hasTime is asked before each fault that the model has left */
+    /** @param hasTime is checked before each remaining fault of the model */
     void run(FaultTable table, BooleanSupplier hasTime) throws Exception {
         Random random = new Random(seed);
         List<Fault> plan = FaultPlan.draw(settings, random).stream()

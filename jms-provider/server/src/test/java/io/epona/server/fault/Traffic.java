@@ -64,7 +64,7 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    /** Sends and consumes so many mebibytes. */
+    /** Sends and consumes this many mebibytes. */
     void pass(int mebibytes) {
         byte[] body = new byte[BULK_BODY_SIZE];
         try (JMSConsumer consumer = consumer(BULK)) {

@@ -30,7 +30,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldSayWhetherTheBrokerLivesAndServes() throws Exception {
+    void shouldReportLivenessAndReadiness() throws Exception {
         try (HttpRig rig = new HttpRig(null)) {
             assertEquals(List.of(200, 503), List.of(status(rig, "/health/live"), status(rig, "/health/ready")));
             assertEquals(503, status(rig, "/metrics"), "nobody can tell yet");
@@ -44,7 +44,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldGivePrometheusWhatItWants() throws Exception {
+    void shouldServePrometheusMetrics() throws Exception {
         try (HttpRig rig = new HttpRig(null).start()) {
             try (JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
                 context.createProducer().send(context.createQueue("odd \"name\""), "a");
@@ -66,7 +66,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldGiveAFewDestinationsMetricsOfTheirOwnUnlessAskedForMore() throws Exception {
+    void shouldLimitPerDestinationMetricsByDefault() throws Exception {
         try (HttpRig rig = new HttpRig(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
@@ -91,7 +91,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldTellHowTheBrokerDoesToThoseWhoMaySeeIt() throws Exception {
+    void shouldReportStatusToAuthorizedUsers() throws Exception {
         Path users = directory.resolve("users.txt");
         HttpRig.addUser(users, "alice");
         HttpRig.addUser(users, "prometheus", "monitor");
@@ -114,7 +114,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldSlowDownWhoGuessesAPasswordAndNobodyElse() throws Exception {
+    void shouldThrottleOnlyThePasswordGuesser() throws Exception {
         Path users = directory.resolve("users.txt");
         HttpRig.addUser(users, "ops", "admin");
         try (HttpRig rig = new HttpRig(users).start()) {
@@ -132,7 +132,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldSayInOneLineWhatIsWrongWithARequest() throws Exception {
+    void shouldDescribeABadRequestInOneLine() throws Exception {
         try (HttpRig rig = new HttpRig(null).start()) {
             assertError(404, "path=/nowhere", rig.get("/nowhere"));
             assertError(405, "allowed=[GET]", rig.ask("DELETE", "/metrics", null));
@@ -163,7 +163,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldTakeAnotherPortOnlyIfNobodyHasChosenOne() throws Exception {
+    void shouldFallBackToAnotherPortOnlyIfNoneIsConfigured() throws Exception {
         try (HttpPort first = HttpPort.open(Configuration.defaults(), List.of());
                 HttpPort second = HttpPort.open(Configuration.defaults(), List.of())) {
             assertNotEquals(first.url(), second.url());
@@ -178,7 +178,7 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldLeaveTheUsualPortToABrokerThatIsToListenThere() throws Exception {
+    void shouldLeaveTheDefaultPortToABrokerConfiguredForIt() throws Exception {
         Configuration configuration = Configuration.defaults().override(ConfigKey.PORT, HttpPort.DEFAULT_PORT);
         try (HttpPort http = HttpPort.open(configuration, List.of())) {
             assertNotEquals(HttpPort.DEFAULT_PORT, URI.create(http.url()).getPort());
@@ -186,13 +186,13 @@ class HttpPortTest {
     }
 
     @Test
-    void shouldServeThisMachineAlone() throws Exception {
+    void shouldServeOnlyLocalhost() throws Exception {
         Configuration configuration = Configuration.defaults().override(ConfigKey.HTTP_HOST, "0.0.0.0");
 
         IOException e = assertThrows(IOException.class, () -> HttpPort.open(configuration, List.of()));
 
         assertTrue(e.getMessage().contains("http.host=0.0.0.0"), e.getMessage());
-        // Nothing is left that listens.
+        // No listener is left.
         new ServerSocket(0, 1, InetAddress.getLoopbackAddress()).close();
     }
 }

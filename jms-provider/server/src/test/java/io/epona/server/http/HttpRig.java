@@ -39,10 +39,10 @@ public final class HttpRig implements AutoCloseable {
     private EponaBroker broker;
 
     /**
-     * A port whose broker is to be started.
+     * Creates a port whose broker is not yet started.
      *
-     * @param users where they are, null for none
-     * @param more pages, some perhaps in place of the console's
+     * @param users the users file, null for none
+     * @param more additional routes, which may replace the console's
      */
     public HttpRig(Path users, Route... more) throws Exception {
         this(users, DEADLINE_MS, more);
@@ -64,13 +64,13 @@ public final class HttpRig implements AutoCloseable {
         UsersFile.add(file, new User(name, verifier, Set.of(roles)));
     }
 
-    /** Has the broker keep its messages on disk. */
+    /** Makes the broker store its messages on disk. */
     public HttpRig onDisk(Path directory) throws Exception {
         configuration.override(ConfigKey.MEMORY, false).override(ConfigKey.DATA, directory);
         return this;
     }
 
-    /** Has the broker go by a file of rights. */
+    /** Makes the broker use a permissions file. */
     public HttpRig withRights(Path file) throws Exception {
         configuration.override(ConfigKey.RIGHTS, file);
         return this;

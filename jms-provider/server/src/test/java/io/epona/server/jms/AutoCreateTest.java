@@ -34,7 +34,7 @@ class AutoCreateTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseWhatDoesNotExist() throws Exception {
+    void shouldRejectUnknownDestinations() throws Exception {
         turnOff();
         try (Connection connection = connect("c")) {
             Session session = connection.createSession();
@@ -61,7 +61,7 @@ class AutoCreateTest extends JmsTest {
     }
 
     @Test
-    void shouldStillMakeAQueueForWhatIsGivenUp() throws Exception {
+    void shouldStillCreateTheDeadLetterQueue() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             session.createProducer(session.createQueue("q")).send(session.createMessage());
@@ -79,7 +79,7 @@ class AutoCreateTest extends JmsTest {
     }
 
     @Test
-    void shouldUseWhatExists() throws Exception {
+    void shouldUseExistingDestinations() throws Exception {
         try (Connection connection = connect("c")) {
             Session session = connection.createSession();
             session.createConsumer(session.createQueue("q")).close();

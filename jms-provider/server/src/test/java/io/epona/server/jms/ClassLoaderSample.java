@@ -24,7 +24,7 @@ import javax.transaction.xa.Xid;
 
 /** An application that uses what may leave something behind, and closes in good order. */
 public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
-    /** Others than the application's own threads may have something here. */
+    /** Threads other than the application's own may inherit a value here. */
     private static final ThreadLocal<Object> OWN = new InheritableThreadLocal<>();
 
     /** @param whileConnected runs on the application's thread */
@@ -54,7 +54,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
         try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
             context.setExceptionListener(e -> OWN.set(this));
             Queue queue = context.createTemporaryQueue();
-            // Calls one after the other have this thread run the event loop.
+            // Back-to-back calls make this thread run the event loop.
             for (int i = 0; i < 100; i++) {
                 context.createProducer().send(queue, "text " + i);
             }
@@ -89,7 +89,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
         return BranchXid.of(4711, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8), new byte[0]);
     }
 
-    /** An application that is taken down together with its transaction manager, before that has ended a branch. */
+    /** An application that is undeployed with its transaction manager before that has ended a branch. */
     public static final class Interrupted implements BiConsumer<String, Runnable> {
         @Override
         public void accept(String uri, Runnable whileConnected) {
@@ -104,7 +104,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
         }
     }
 
-    /** An application that forgets its connections, one in a branch, and closes what they share. */
+    /** An application that leaks its connections, one in a branch, and closes their shared runtime. */
     public static final class Forgetting implements BiConsumer<String, Runnable> {
         @Override
         public void accept(String uri, Runnable whileConnected) {
@@ -123,13 +123,13 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
         }
     }
 
-    /** An application with a broker of its own. */
+    /** An application with an embedded broker. */
     public static final class Embedding implements BiConsumer<String, Runnable> {
         private static final String NO_NATIVE = "io.epona.shaded.io.netty.transport.noNative";
 
         @Override
         public void accept(String uri, Runnable whileConnected) {
-            // When Netty's native library goes, it takes the methods of another Netty along, that of the tests.
+            // Unloading Netty's native library would also unregister the native methods of the tests' own Netty.
             System.setProperty(NO_NATIVE, "true");
             try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
                     JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {

@@ -36,7 +36,7 @@ class ClassLoaderTest extends JmsTest {
         }
     }
 
-    /** Has all classes but the JDK's to itself, as an application that brings Epona along. */
+    /** A loader with its own copy of all non-JDK classes, like an application that bundles Epona. */
     private static URLClassLoader newWhole() {
         String[] path = System.getProperty("java.class.path").split(File.pathSeparator);
         return new URLClassLoader(
@@ -44,7 +44,7 @@ class ClassLoaderTest extends JmsTest {
                 ClassLoader.getPlatformClassLoader());
     }
 
-    /** Has the application's classes to itself and shares Epona with others, as a server's applications do. */
+    /** A loader with its own application classes that shares Epona, like an application in a server. */
     private static URLClassLoader newPart() {
         return new URLClassLoader(new URL[0], ClassLoaderTest.class.getClassLoader()) {
             @Override
@@ -69,7 +69,7 @@ class ClassLoaderTest extends JmsTest {
         };
     }
 
-    /** Runs the sample on a thread that stays, as a server's do, and returns what is left of its class loader. */
+    /** Runs the sample on a long-lived thread, as a server does, and returns a weak reference to its class loader. */
     private static WeakReference<ClassLoader> use(
             ExecutorService server,
             URLClassLoader loader,
@@ -107,7 +107,7 @@ class ClassLoaderTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveNothingAfterTheLastClose() throws Exception {
+    void shouldLeakNothingAfterTheLastClose() throws Exception {
         ExecutorService server = Executors.newSingleThreadExecutor();
         try {
             server.submit(() -> {}).get();
@@ -125,9 +125,9 @@ class ClassLoaderTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveNothingOfAnApplicationWhileOthersGoOn() throws Exception {
+    void shouldNotLeakAnApplicationWhileOthersKeepRunning() throws Exception {
         ExecutorService server = Executors.newSingleThreadExecutor();
-        // The first to connect is the one that goes.
+        // The application that connects first is the one undeployed.
         try (JMSContext other = shareWith(server)) {
             assertGone(use(server, newPart(), ClassLoaderSample.class, () -> {}, uri(), vmUri()));
             other.createProducer().send(other.createQueue("other"), "still there");
@@ -142,7 +142,7 @@ class ClassLoaderTest extends JmsTest {
     private JMSContext shareWith(ExecutorService server) throws Exception {
         JMSContext[] other = new JMSContext[1];
         Runnable connect = () -> {
-            // Another application calls, by way of this one.
+            // Another application calls through this one.
             Thread.currentThread().setContextClassLoader(ClassLoaderTest.class.getClassLoader());
             other[0] = new EponaConnectionFactory(uri()).createContext();
         };
@@ -151,7 +151,7 @@ class ClassLoaderTest extends JmsTest {
     }
 
     @Test
-    void shouldLetGoOfBranchesThatNobodyCanEnd() throws Exception {
+    void shouldReleaseBranchesThatCanNoLongerBeEnded() throws Exception {
         ExecutorService server = Executors.newSingleThreadExecutor();
         try {
             assertGone(use(server, newPart(), ClassLoaderSample.Interrupted.class, () -> {}, uri()));
@@ -161,7 +161,7 @@ class ClassLoaderTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveNothingOfForgottenConnectionsOnceTheirRuntimeIsClosed() throws Exception {
+    void shouldNotLeakUnclosedConnectionsOnceTheirRuntimeIsClosed() throws Exception {
         ExecutorService server = Executors.newSingleThreadExecutor();
         try {
             assertGone(use(server, newWhole(), ClassLoaderSample.Forgetting.class, () -> {}, uri()));
@@ -171,7 +171,7 @@ class ClassLoaderTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveNothingOfABrokerInTheApplication() throws Exception {
+    void shouldNotLeakAnEmbeddedBroker() throws Exception {
         ExecutorService server = Executors.newSingleThreadExecutor();
         try {
             assertGone(use(server, newWhole(), ClassLoaderSample.Embedding.class, () -> {}, uri()));

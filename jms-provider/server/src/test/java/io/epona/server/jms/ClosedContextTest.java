@@ -35,7 +35,7 @@ class ClosedContextTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseEveryMethodOfAClosedContext() throws Exception {
+    void shouldRejectEveryMethodOfAClosedContext() throws Exception {
         try (JMSContext open = new EponaConnectionFactory(uri()).createContext()) {
             JMSContext closed = open.createContext(JMSContext.AUTO_ACKNOWLEDGE);
             closed.createProducer().send(closed.createQueue("closed"), "x");
@@ -111,7 +111,7 @@ class ClosedContextTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseToUnsubscribeFromNothing() throws Exception {
+    void shouldRejectUnsubscribingFromAnUnknownSubscription() throws Exception {
         try (Connection connection = connect("unsubscriber")) {
             Session session = connection.createSession();
             for (String name : new String[] {null, "", "nobody"}) {

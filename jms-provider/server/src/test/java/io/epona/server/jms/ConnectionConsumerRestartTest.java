@@ -151,7 +151,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
                 Session.AUTO_ACKNOWLEDGE,
                 Session.DUPS_OK_ACKNOWLEDGE
             })
-    void shouldGoOnOverRestartsWhileListenersRun(int mode) throws Exception {
+    void shouldContinueAcrossRestartsWhileListenersRun(int mode) throws Exception {
         try (ServerThreads pool = replyingPool(mode, message -> {})) {
             connection.createConnectionConsumer(connection.createSession().createQueue("in"), null, pool, LOAD_LIMIT);
             List<String> texts = new ArrayList<>(receive(20));

@@ -160,7 +160,7 @@ class ConnectionConsumerTest extends JmsTest {
     }
 
     @Test
-    void shouldReturnTheRestOfALoadUnmarkedWhenTheListenerRollsBack() throws Exception {
+    void shouldRequeueTheRestOfALoadUnmarkedWhenTheListenerRollsBack() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
             session.setMessageListener(message -> {
@@ -179,7 +179,7 @@ class ConnectionConsumerTest extends JmsTest {
             send("rest", 0, 3);
             try (ServerThreads pool = new ServerThreads(session)) {
                 connection.createConnectionConsumer(session.createQueue("rest"), null, pool, 3);
-                // What comes after the rollback may be ahead of what it returned: a load takes what is there.
+                // New messages may precede those requeued by the rollback: a load takes whatever is available.
                 assertEquals(
                         List.of("m0/1", "m0/2", "m1/1", "m2/1"),
                         nextHeard(4).stream().sorted().toList());
@@ -188,7 +188,7 @@ class ConnectionConsumerTest extends JmsTest {
     }
 
     @Test
-    void shouldAcknowledgeForClientsAndRecover() throws Exception {
+    void shouldSupportClientAcknowledgeAndRecover() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             session.setMessageListener(message -> {
@@ -213,7 +213,7 @@ class ConnectionConsumerTest extends JmsTest {
     }
 
     @Test
-    void shouldRedeliverWhatAListenerThrewAt() throws Exception {
+    void shouldRedeliverWhenAListenerThrows() throws Exception {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         try (Connection connection = connect();
                 ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, message -> {
@@ -225,14 +225,14 @@ class ConnectionConsumerTest extends JmsTest {
             send("throwing", 0, 2);
             connection.createConnectionConsumer(connection.createSession().createQueue("throwing"), null, pool, 2);
             assertEquals("m0", nextHeard());
-            // The next load may have the second message ahead of the first, which returns.
+            // The next load may have the second message ahead of the redelivered first.
             assertEquals(List.of("m0", "m1"), nextHeard(2).stream().sorted().toList());
         }
         assertEmpty("throwing");
     }
 
     @Test
-    void shouldTellTheExceptionListenerOfAFailingPoolAndLoseNothing() throws Exception {
+    void shouldReportAFailingPoolToTheExceptionListenerAndLoseNothing() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = connect();
                 ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
@@ -253,7 +253,7 @@ class ConnectionConsumerTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseASessionOfAnotherConnection() throws Exception {
+    void shouldRejectASessionOfAnotherConnection() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = connect();
                 Connection other = connect();
@@ -350,7 +350,7 @@ class ConnectionConsumerTest extends JmsTest {
     }
 
     @Test
-    void shouldEndAVolatileSubscriptionWithMessagesUnderWay() throws Exception {
+    void shouldEndAVolatileSubscriptionWithMessagesInFlight() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             List<Message> messages = new ArrayList<>();
@@ -373,7 +373,7 @@ class ConnectionConsumerTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseWhatTheSpecificationDoesNotAllow() throws Exception {
+    void shouldRejectWhatTheSpecificationForbids() throws Exception {
         Connection connection = connect();
         Session session = listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear);
         ServerThreads pool = new ServerThreads(session);

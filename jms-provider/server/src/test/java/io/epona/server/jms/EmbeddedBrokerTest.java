@@ -37,7 +37,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
-    void shouldRunSeveralInOneJvmThatKnowNothingOfEachOther() throws Exception {
+    void shouldRunSeveralIsolatedBrokersInOneJvm() throws Exception {
         try (EponaBroker first = EponaBroker.builder()
                         .dataDirectory(directory.resolve("first"))
                         .port(0)
@@ -59,7 +59,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
-    void shouldKeepNothingOnDiskInMemory() throws Exception {
+    void shouldWriteNothingToDiskInMemoryMode() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             assertTrue(broker.dataDirectory().isEmpty());
             send(broker.uri(), "gone with the broker");
@@ -89,7 +89,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
-    void shouldResumeAConnectionHoweverOftenThatIsTriedInVain() throws Exception {
+    void shouldResumeAfterAnyNumberOfFailedAttempts() throws Exception {
         EponaBroker broker = startRestartable();
         try (JMSContext context = new EponaConnectionFactory(broker.vmUri()).createContext()) {
             context.createProducer().send(context.createQueue("q"), "before");
@@ -112,7 +112,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
-    void shouldSayWhyItDoesNotStart() throws Exception {
+    void shouldReportWhyItCannotStart() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
         assertEquals(
                 BrokerStartException.Reason.DIRECTORY_NOT_USABLE,
@@ -143,7 +143,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
-    void shouldRefuseToConnectToNobody() {
+    void shouldFailToConnectWithoutABroker() {
         JMSRuntimeException e = assertThrows(
                 JMSRuntimeException.class,
                 () -> new EponaConnectionFactory("vm://nobody").createContext().close());

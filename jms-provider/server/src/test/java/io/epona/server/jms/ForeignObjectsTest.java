@@ -154,7 +154,7 @@ class ForeignObjectsTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseForeignDestinations() throws Exception {
+    void shouldRejectForeignDestinations() throws Exception {
         Queue foreignQueue = Foreign.of(Queue.class, queue);
         Topic foreignTopic = Foreign.of(Topic.class, session.createTopic("t"));
         MessageProducer any = session.createProducer(null);

@@ -13,7 +13,7 @@ public final class GoldenSegment {
 
     private GoldenSegment() {}
 
-    /** Makes it the journal of a broker's directory. */
+    /** Installs the named segment as the journal in a broker's directory. */
     public static void restore(String name, Path directory) throws IOException {
         Path journal = Files.createDirectories(directory.resolve(JOURNAL));
         try (InputStream golden = GoldenSegment.class.getResourceAsStream(name)) {
@@ -21,7 +21,7 @@ public final class GoldenSegment {
         }
     }
 
-    /** Leaves in a broker's directory the part of the segment that is not empty. */
+    /** Saves the non-empty part of the segment in the broker's directory. */
     public static void keep(String name, Path directory) throws IOException {
         byte[] segment = Files.readAllBytes(directory.resolve(JOURNAL).resolve(SEGMENT));
         int length = segment.length;

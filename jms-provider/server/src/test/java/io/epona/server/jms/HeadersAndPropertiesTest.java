@@ -58,7 +58,7 @@ class HeadersAndPropertiesTest extends JmsTest {
     }
 
     @Test
-    void shouldOverwriteAtTheSendWhatTheApplicationSet() throws Exception {
+    void shouldOverwriteApplicationSetHeadersOnSend() throws Exception {
         Message message = session.createMessage();
         message.setJMSMessageID("ID:mine");
         message.setJMSTimestamp(1);
@@ -89,7 +89,7 @@ class HeadersAndPropertiesTest extends JmsTest {
     }
 
     @Test
-    void shouldSendWithoutMessageIdAndTimestampWhereAskedTo() throws Exception {
+    void shouldOmitMessageIdAndTimestampOnRequest() throws Exception {
         producer.setDisableMessageID(true);
         producer.setDisableMessageTimestamp(true);
         producer.setTimeToLive(60_000);
@@ -145,7 +145,7 @@ class HeadersAndPropertiesTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseGroupPropertiesOfOtherTypes() throws Exception {
+    void shouldRejectGroupPropertiesOfOtherTypes() throws Exception {
         Message message = session.createMessage();
 
         assertThrows(MessageFormatException.class, () -> message.setIntProperty("JMSXGroupID", 1));
@@ -181,7 +181,7 @@ class HeadersAndPropertiesTest extends JmsTest {
                 "é+",
                 "#a"
             })
-    void shouldRefuseNamesThatAreReservedOrNoIdentifiers(String name) throws Exception {
+    void shouldRejectReservedOrInvalidNames(String name) throws Exception {
         Message message = session.createMessage();
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             JMSProducer other = context.createProducer();
@@ -202,7 +202,7 @@ class HeadersAndPropertiesTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseNamesThatAreMissing() throws Exception {
+    void shouldRejectMissingNames() throws Exception {
         Message message = session.createMessage();
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             JMSProducer other = context.createProducer();
@@ -215,7 +215,7 @@ class HeadersAndPropertiesTest extends JmsTest {
     }
 
     @Test
-    void shouldSetWhatAProducerOfTheSimplifiedApiHolds() throws Exception {
+    void shouldApplyTheSettingsOfASimplifiedApiProducer() throws Exception {
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             JMSProducer other = context.createProducer()
                     .setProperty("a", 1)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Compaction comes to rest, whatever fills the log: it does not copy the same live data again and again. */
 class IdleCompactionTest extends JmsTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;
-    /** Each gives compaction a step at least, and all together take a fraction of a segment. */
+    /** Each send triggers at least one compaction step; together they fill a fraction of a segment. */
     private static final int SMALL_SENDS = 50;
 
     @Override
@@ -29,7 +29,7 @@ class IdleCompactionTest extends JmsTest {
     }
 
     @Test
-    void shouldRestWithLongSchedules() throws Exception {
+    void shouldBecomeIdleWithLongSchedules() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             for (int i = 0; i < 60; i++) {
                 admin.createSchedule(
@@ -43,7 +43,7 @@ class IdleCompactionTest extends JmsTest {
     }
 
     @Test
-    void shouldRestWithLongSelectors() throws Exception {
+    void shouldBecomeIdleWithLongSelectors() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             String selector = "region = '" + "x".repeat(8_000) + "'";
@@ -59,7 +59,7 @@ class IdleCompactionTest extends JmsTest {
     }
 
     @Test
-    void shouldRestWithShortMessagesForManySubscriptions() throws Exception {
+    void shouldBecomeIdleWithShortMessagesForManySubscriptions() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             for (int i = 0; i < 300; i++) {

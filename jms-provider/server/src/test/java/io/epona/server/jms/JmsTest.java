@@ -39,7 +39,7 @@ public abstract class JmsTest {
         return Twin.IS_ON && canHaveTwin();
     }
 
-    /** Whether another broker could follow this one: not if it has no journal, or the test exchanges that. */
+    /** Whether a follower could replicate this broker: not if it has no journal, or the test replaces the journal. */
     protected boolean canHaveTwin() {
         return true;
     }
@@ -74,7 +74,7 @@ public abstract class JmsTest {
         return broker.vmUri();
     }
 
-    /** The time of day, which delays and expirations go by; it may run faster or slower than System.nanoTime(). */
+    /** The wall clock, which governs delays and expiration. It may run faster or slower than System.nanoTime(). */
     protected static long nowMs() {
         return Clock.systemUTC().millis();
     }

@@ -103,7 +103,7 @@ class JndiLoginTest extends JmsTest {
     }
 
     @Test
-    void shouldPreferTheUserThatACallNames() throws Exception {
+    void shouldPreferTheUserPassedToTheCall() throws Exception {
         ConnectionFactory factory = factory(context("alice", "wrong"), "jms/named");
 
         assertThrows(JMSSecurityException.class, factory::createConnection);
@@ -113,7 +113,7 @@ class JndiLoginTest extends JmsTest {
     }
 
     @Test
-    void shouldBeRefusedWithoutAUser() throws Exception {
+    void shouldBeRejectedWithoutAUser() throws Exception {
         Context context = context(null, null);
         XAConnectionFactory xa = (XAConnectionFactory) context.lookup("jms/xa");
 
@@ -125,7 +125,7 @@ class JndiLoginTest extends JmsTest {
         Connection open() throws JMSException;
     }
 
-    /** It is when they do something that a broker refuses those without a user. */
+    /** The broker rejects an anonymous connection only on first use. */
     private static void assertRefused(Opening opening) {
         JMSException e = assertThrows(JMSException.class, () -> {
             try (Connection connection = opening.open();

@@ -34,7 +34,7 @@ class NoLocalTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveOutWhatTheOwnConnectionSends() throws Exception {
+    void shouldSkipMessagesFromItsOwnConnection() throws Exception {
         try (Connection own = connect();
                 Connection other = connect()) {
             Session session = own.createSession();
@@ -60,7 +60,7 @@ class NoLocalTest extends JmsTest {
     }
 
     @Test
-    void shouldStillLeaveItOutAfterARestart() throws Exception {
+    void shouldStillSkipThemAfterARestart() throws Exception {
         try (Connection own = connect();
                 Connection other = connect()) {
             Session session = own.createSession();
@@ -76,7 +76,7 @@ class NoLocalTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepItWithADurableSubscriptionByClientId() throws Exception {
+    void shouldApplyToADurableSubscriptionByClientId() throws Exception {
         try (Connection own = connect("deaf")) {
             Session session = own.createSession();
             Topic topic = session.createTopic("t");
@@ -106,7 +106,7 @@ class NoLocalTest extends JmsTest {
     }
 
     @Test
-    void shouldNotMatterToQueues() throws Exception {
+    void shouldNotAffectQueues() throws Exception {
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             Queue queue = context.createQueue("q");
             JMSConsumer consumer = context.createConsumer(queue, null, true);

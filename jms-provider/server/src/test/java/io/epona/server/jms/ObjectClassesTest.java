@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which objects a receiver accepts. */
 class ObjectClassesTest extends JmsTest {
-    /** A class that nobody allows by default. */
+    /** A class that is not allowed by default. */
     record Order(String id) implements Serializable {}
 
     private static final String PROPERTY = "io.epona.jms.objectClasses";
@@ -32,7 +32,7 @@ class ObjectClassesTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseAClassThatIsNotAllowedAndNameItAndTheOption() throws Exception {
+    void shouldRejectAClassThatIsNotAllowedAndNameItAndTheOption() throws Exception {
         send(new ArrayList<>(List.of(new Order("one"))));
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext(JMSContext.CLIENT_ACKNOWLEDGE)) {
             Queue queue = context.createQueue("objects");
@@ -72,7 +72,7 @@ class ObjectClassesTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepARefusedBodyForTheNextCallInAnAutomaticMode() {
+    void shouldKeepARejectedBodyForTheNextCallInAnAutomaticMode() {
         send(new Order("refused"));
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("objects"));
@@ -82,7 +82,7 @@ class ObjectClassesTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseAFactoryWithAClassThatHasAnotherForm() {
+    void shouldRejectAFactoryWithAMalformedClassPattern() {
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class, () -> new EponaConnectionFactory("epona://a?objectClasses=com..acme"));
 

@@ -20,7 +20,7 @@ class PatternReclaimTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldKeepWhatTheyHaveAndWhatTheyAre() throws Exception {
+    void shouldKeepPatternSubscriptionsAndTheirMessages() throws Exception {
         try (Connection connection = connect("reclaim")) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
             session.createSharedDurableConsumer(session.createTopic("a.*"), "shared")

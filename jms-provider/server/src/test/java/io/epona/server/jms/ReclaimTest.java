@@ -51,10 +51,10 @@ class ReclaimTest {
     @TempDir
     Path directory;
 
-    /** From the next start on. */
+    /** Takes effect at the next start. */
     private int segmentLength = SEGMENT_LENGTH;
 
-    /** Of a message that stays, beside the many short ones. */
+    /** Size of a long message that stays beside the many short ones. */
     private int longLength;
 
     private EponaBroker broker;
@@ -108,9 +108,9 @@ class ReclaimTest {
         }
     }
 
-    /** Waits until the log is no longer than it may be for so many live messages. */
+    /** Waits until the log is within its size bound for this many live messages. */
     private void awaitShort(int liveCount) {
-        // With the file that will be the next segment.
+        // Includes the file preallocated for the next segment.
         long limit = 2L * (liveCount * RECORD_LENGTH + longLength) + 4L * SEGMENT_LENGTH;
         await(() -> logLength() <= limit, () -> "length=" + logLength() + " limit=" + limit);
     }
@@ -210,7 +210,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldMoveAMessageThatIsLongerThanSegmentsAreByNow() throws Exception {
+    void shouldRelocateAMessageLargerThanTheCurrentSegmentSize() throws Exception {
         int length = 3 * SEGMENT_LENGTH;
         segmentLength = 8 * SEGMENT_LENGTH;
         restart(true);
@@ -251,7 +251,7 @@ class ReclaimTest {
         keepWhatIsLeft(false);
     }
 
-    /** Of three queues that were filled in turn two are consumed, and then half of the third, last to first segment. */
+    /** Fills three queues in turn, then consumes two and half of the third, from the last segment to the first. */
     private void keepWhatIsLeft(boolean withCheckpoint) throws Exception {
         List<MessageProducer> producers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -375,7 +375,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldMoveMessagesThatAConsumerHolds() throws Exception {
+    void shouldRelocateUnacknowledgedMessages() throws Exception {
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
         MessageProducer held = session.createProducer(session.createQueue("held"));
         for (int id = 0; id < 100; id++) {
@@ -400,7 +400,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldGoOnServingASubscriptionThatEndsWithItsConsumer() throws Exception {
+    void shouldKeepServingANonDurableSubscription() throws Exception {
         Topic topic = session.createTopic("news");
         session.createDurableSubscriber(topic, "durable");
         MessageConsumer slow = session.createConsumer(topic);
@@ -441,7 +441,7 @@ class ReclaimTest {
     }
 
     @Test
-    void shouldKeepVeryManyDestinationsThroughChangesMeanwhile() throws Exception {
+    void shouldKeepManyDestinationsAcrossConcurrentChanges() throws Exception {
         Set<String> expected = new TreeSet<>(Set.of("passing", "news"));
         Set<String> subscriptions = new TreeSet<>();
         try (EponaAdmin admin = EponaAdmin.connect(broker.vmUri())) {
@@ -463,7 +463,8 @@ class ReclaimTest {
                     for (int id = 0; id < 20; id++) {
                         send(producer, id);
                     }
-                    // The oldest segment may go at this moment, in several steps, and these changes come between two.
+                    // The oldest segment may be dropped right now, in several steps, with these changes between two of
+                    // them.
                     String name = "many" + (round * 20 + i);
                     admin.deleteQueue(name, false);
                     expected.remove(name);

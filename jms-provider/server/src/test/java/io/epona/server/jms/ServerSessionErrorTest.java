@@ -25,7 +25,7 @@ class ServerSessionErrorTest extends JmsTest {
     private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
     private final AtomicInteger failuresToCome = new AtomicInteger(1);
 
-    /** Where the first message meets it. */
+    /** Where the first message hits the error. */
     private enum Place {
         POOL,
         SESSION,
@@ -35,7 +35,7 @@ class ServerSessionErrorTest extends JmsTest {
 
     private void fail(Place here, Place planted) {
         if (here == planted && failuresToCome.getAndDecrement() > 0) {
-            // As a pool may that was interrupted itself.
+            // As a pool might do that was itself interrupted.
             Thread.currentThread().interrupt();
             throw new OutOfMemoryError("planted: " + here);
         }

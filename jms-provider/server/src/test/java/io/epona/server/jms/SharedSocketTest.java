@@ -84,8 +84,8 @@ class SharedSocketTest extends JmsTest {
     }
 
     @Test
-    void shouldGoOnWithANewSocketEachTimeTheBrokerStarts() throws Exception {
-        // Somebody who waits for a socket that nobody serves would do so for longer than this test may take.
+    void shouldUseANewSocketAfterEachBrokerRestart() throws Exception {
+        // A client waiting on a dead socket would wait beyond this test's timeout.
         String patient = "?connectTimeoutMs=600000&heartbeatMs=600000";
         for (int i = 0; i < CONNECTIONS; i++) {
             connections.add(new EponaConnectionFactory(uri() + patient).createConnection());
@@ -101,7 +101,7 @@ class SharedSocketTest extends JmsTest {
     }
 
     @Test
-    void shouldUseAConnectionThatWasMadeBeforeOthersWereUsed() throws Exception {
+    void shouldUseAConnectionCreatedBeforeOthersWereUsed() throws Exception {
         String patient = "?connectTimeoutMs=600000";
         connect(null, patient);
         Connection early = new EponaConnectionFactory(proxy.uri() + patient).createConnection();
@@ -118,7 +118,7 @@ class SharedSocketTest extends JmsTest {
     }
 
     @Test
-    void shouldHaveAsManySocketsAsAskedFor() throws Exception {
+    void shouldOpenTheConfiguredNumberOfSockets() throws Exception {
         for (int i = 0; i < 6; i++) {
             assertEquals("q", exchange(connect(null, "?connectionsPerSocket=2"), "q"));
         }
@@ -127,7 +127,7 @@ class SharedSocketTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveOthersAloneWhenOneIsRefused() throws Exception {
+    void shouldNotAffectOtherConnectionsWhenOneIsRejected() throws Exception {
         Connection first = connect("alice", "");
 
         for (int i = 0; i < 3; i++) {

@@ -96,7 +96,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldTellSubscriptionsOfDifferentClientIdsApart() throws Exception {
+    void shouldDistinguishSubscriptionsOfDifferentClientIds() throws Exception {
         try (Connection one = connect("client-a");
                 Connection two = connect("client-b");
                 Connection none = connect()) {
@@ -116,7 +116,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldEndANonDurableOneWithItsLastConsumer() throws Exception {
+    void shouldEndANonDurableSubscriptionWithItsLastConsumer() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             Topic topic = session.createTopic("t");
@@ -136,7 +136,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveWhatAClosedConsumerDidNotAcknowledgeToTheOthers() throws Exception {
+    void shouldRedeliverUnacknowledgedMessagesOfAClosedConsumerToTheOthers() throws Exception {
         for (boolean isDurable : List.of(false, true)) {
             try (Connection connection = connect()) {
                 Session dying = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
@@ -157,7 +157,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldChangeTheTermsOfANonDurableOneOnlyWithoutConsumers() throws Exception {
+    void shouldRedefineANonDurableSubscriptionOnlyWithoutConsumers() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("t");
@@ -178,7 +178,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldChangeTheTermsOfADurableOneOnlyWithoutConsumers() throws Exception {
+    void shouldRedefineADurableSubscriptionOnlyWithoutConsumers() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("t");
@@ -214,7 +214,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldNotMixSharedAndUnsharedDurableOnes() throws Exception {
+    void shouldNotMixSharedAndUnsharedDurableSubscriptions() throws Exception {
         try (Connection connection = connect("mixed")) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("t");
@@ -240,7 +240,7 @@ class SharedSubscriptionTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepADurableOneOverARestart() throws Exception {
+    void shouldKeepADurableSubscriptionAcrossARestart() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             session.createSharedDurableConsumer(session.createTopic("t"), NAME, "text <> 'b'")
@@ -288,7 +288,7 @@ class SharedSubscriptionTest extends JmsTest {
 
                 restartBroker();
 
-                // Both answer only when they have resumed.
+                // Both calls return only after their connections have resumed.
                 first.createConsumer(first.createQueue("q")).close();
                 second.createConsumer(second.createQueue("q")).close();
                 publish("t", "1", "2");

@@ -27,7 +27,7 @@ public abstract class SmallSegmentsTest extends JmsTest {
                 .journal(config -> config.segmentLength(256 * 1024).spareSegments(1));
     }
 
-    /** Sends and consumes so much, in a transacted session, that the first segment, with all that is old, is dropped. */
+    /** Sends and consumes in a transacted session until the first segment, with all old records, is dropped. */
     protected final void awaitReclaim(Session session) throws JMSException {
         awaitDrop(session, directory.resolve(FIRST_SEGMENT));
     }
@@ -54,7 +54,7 @@ public abstract class SmallSegmentsTest extends JmsTest {
         consumer.close();
     }
 
-    /** Likewise, until all segments that there are now are dropped. */
+    /** Likewise, until all current segments are dropped. */
     protected final void awaitDrops(Session session) throws JMSException, IOException {
         Path journal = directory.resolve("journal");
         List<Path> segments;

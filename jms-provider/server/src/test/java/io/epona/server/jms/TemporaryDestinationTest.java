@@ -162,7 +162,7 @@ class TemporaryDestinationTest extends JmsTest {
         }
     }
 
-    /** The broker may hear of a send before it hears that another connection has ended. */
+    /** The broker may process a send before it learns that another connection has closed. */
     private static void awaitGone(Session session, MessageProducer producer) throws JMSException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         boolean isGone = false;
@@ -202,7 +202,7 @@ class TemporaryDestinationTest extends JmsTest {
     }
 
     @Test
-    void shouldOutliveTheBroker() throws Exception {
+    void shouldSurviveABrokerRestart() throws Exception {
         try (Connection asking = connect();
                 Connection answering = connect()) {
             Session asker = asking.createSession();
@@ -219,7 +219,7 @@ class TemporaryDestinationTest extends JmsTest {
 
             restartBroker();
 
-            // Whoever of the two comes back first.
+            // Regardless of which of the two reconnects first.
             answer(answerer, answerer.createConsumer(service));
             assertEquals("PING", text(replies.receive(TIMEOUT_MS)));
             send(answerer, unused, "x");

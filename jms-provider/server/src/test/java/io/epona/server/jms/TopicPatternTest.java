@@ -80,7 +80,7 @@ class TopicPatternTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepDurableOnesOverRestarts() throws Exception {
+    void shouldKeepDurableSubscriptionsAcrossRestarts() throws Exception {
         try (Connection connection = connect("patterns")) {
             Session session = connection.createSession();
             session.createDurableConsumer(session.createTopic("a.*"), "durable").close();
@@ -126,7 +126,7 @@ class TopicPatternTest extends JmsTest {
     }
 
     @Test
-    void shouldShareAndLeaveOutLocalMessages() throws Exception {
+    void shouldSupportSharingAndNoLocal() throws Exception {
         try (Connection connection = connect();
                 Connection other = connect()) {
             Session session = connection.createSession();
@@ -137,7 +137,7 @@ class TopicPatternTest extends JmsTest {
             publish("x.z", "remote");
             expect(deaf, "remote");
             Set<String> received = new HashSet<>();
-            // Both may go to the first if the second has not asked for messages yet.
+            // Both may go to the first consumer if the second has not granted credit yet.
             long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
             while (received.size() < 2) {
                 assertTrue(System.nanoTime() < deadlineNs, "received=" + received);
@@ -163,7 +163,7 @@ class TopicPatternTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveTemporaryTopicsAlone() throws Exception {
+    void shouldNotMatchTemporaryTopics() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             TemporaryTopic temporary = session.createTemporaryTopic();

@@ -65,7 +65,7 @@ class AdministrationRandomTest {
     }
 
     @Test
-    void shouldHaveWhatTheModelHas() throws Exception {
+    void shouldMatchTheModel() throws Exception {
         start();
         for (int step = 0; step < STEPS; step++) {
             act("q" + random.nextInt(4), "q" + random.nextInt(4));

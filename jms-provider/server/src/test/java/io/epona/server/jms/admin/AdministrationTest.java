@@ -70,7 +70,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldListWhatThereIs() throws Exception {
+    void shouldListExistingDestinations() throws Exception {
         assertEquals(List.of(), admin.destinations(""));
         send("orders", 3);
         admin.createTopic("news");
@@ -142,7 +142,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldCreateForGood() throws Exception {
+    void shouldCreateDurably() throws Exception {
         admin.createQueue("kept");
         admin.createTopic("kept too");
         restartBroker();
@@ -154,7 +154,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldDeleteForGoodAndStartEmptyWhenCreatedAgain() throws Exception {
+    void shouldDeleteDurablyAndStartEmptyWhenRecreated() throws Exception {
         send("orders", 3);
         assertEquals(
                 "EPONA-2005",
@@ -181,7 +181,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldLetProducersGoOnAfterADeletion() throws Exception {
+    void shouldLetProducersContinueAfterADeletion() throws Exception {
         Queue orders = context.createQueue("orders");
         var producer = context.createProducer();
         producer.send(orders, "dropped");
@@ -196,7 +196,7 @@ class AdministrationTest extends JmsTest {
         try (JMSContext transacted = context.createContext(JMSContext.SESSION_TRANSACTED)) {
             transacted.createProducer().send(transacted.createQueue("orders"), "a");
             transacted.createProducer().send(transacted.createQueue("other"), "b");
-            // The broker has seen both once this request, which follows them, is answered.
+            // The broker has processed both once it responds to this later request.
             transacted.createBrowser(transacted.createQueue("other")).getEnumeration();
             admin.deleteQueue("orders", true);
 
@@ -210,7 +210,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldTakeConsumersToTheNewQueueWhenTheirsIsDeletedByForce() throws Exception {
+    void shouldMoveConsumersToTheNewQueueAfterAForcedDelete() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
             var consumer = session.createConsumer(session.createQueue("orders"));
@@ -223,7 +223,7 @@ class AdministrationTest extends JmsTest {
             context.createProducer().send(context.createQueue("orders"), "new");
             TextMessage received = (TextMessage) consumer.receive(TIMEOUT_MS);
             while (received != null && !received.getText().equals("new")) {
-                // One that the client had been sent ahead.
+                // A message that the client had prefetched.
                 received = (TextMessage) consumer.receive(TIMEOUT_MS);
             }
             assertNotNull(received);
@@ -258,7 +258,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldPurgeWhatIsSelectedAndNotInFlight() throws Exception {
+    void shouldPurgeSelectedMessagesNotInFlight() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
             var consumer = session.createConsumer(session.createQueue("orders"), "index = 4");
