@@ -41,7 +41,7 @@ class JournalExportTest {
     }
 
     @Test
-    void shouldPrintEachMessageOnceThoughItIsMovedMeanwhile() throws Exception {
+    void shouldPrintEachMessageOnceEvenIfItIsRelocated() throws Exception {
         JournalFiles written = new JournalFiles(directory.resolve("written"));
         written.fill("orders", COUNT);
         JournalFiles exported = written.inSmallSegments(directory.resolve("exported"));

@@ -30,7 +30,7 @@ class JournalRepairRandomTest {
     private Path directory;
 
     @Test
-    void shouldMakeACopyThatReadsOfWhateverIsLeft() throws Exception {
+    void shouldMakeAReadableCopyOfWhateverIsLeft() throws Exception {
         JournalFiles written = new JournalFiles(directory.resolve("written"));
         written.fill("orders", 300);
         JournalFiles sound = written.inSmallSegments(directory.resolve("sound"));
@@ -77,7 +77,7 @@ class JournalRepairRandomTest {
         List<Path> segments = segments(journal);
         Path segment = segments.get(random.nextInt(segments.size()));
         int length = (int) Files.size(segment);
-        // The beginning is where most can go wrong.
+        // Corruption near the start has the most effects.
         int offset = random.nextInt(random.nextBoolean() ? length : Math.min(length, 100));
         switch (random.nextInt(5)) {
             case 0 -> JournalFiles.flip(segment, offset);

@@ -55,7 +55,7 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldLeaveOutTheMessageOfAFlippedBitAndNothingElse() throws Exception {
+    void shouldSkipOnlyTheMessageWithAFlippedBit() throws Exception {
         original.fill();
         JournalFiles.flip(original.segment(), original.offsetOf("second order"));
         List<String> before = original.listing();
@@ -73,10 +73,10 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldSayWhichMessagesComeBackWithALostRemoval() throws Exception {
+    void shouldReportMessagesResurrectedByALostRemoval() throws Exception {
         original.fill();
         int body = original.offsetOfRecord("MessagesRemoved") + RECORD_HEADER_LENGTH;
-        // The version of the schema, which the effect can do without.
+        // The schema version, which is not needed to read the effect.
         JournalFiles.flip(original.segment(), body + EFFECT_HEADER_LENGTH - 1);
 
         CliRun repair = repair("--json");
@@ -89,7 +89,7 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldLeaveOutAllOfATransactionThatHasLostItsBeginning() throws Exception {
+    void shouldSkipAWholeTransactionThatLostItsStart() throws Exception {
         original.fill();
         JournalFiles.flip(original.segment(), original.offsetOf("first bill"));
 
@@ -149,7 +149,7 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldTakeASegmentThatHasNotBegunForNoDamage() throws Exception {
+    void shouldNotTreatAnUnstartedSegmentAsCorruption() throws Exception {
         JournalFiles written = new JournalFiles(directory.resolve("written"));
         written.fill("orders", 100);
         original = written.inSmallSegments(original.directory());
@@ -164,7 +164,7 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldMakeAHeaderAnewThatIsAllGone() throws Exception {
+    void shouldRebuildADestroyedHeader() throws Exception {
         original.fill();
         try (RandomAccessFile file = new RandomAccessFile(original.segment().toFile(), "rw")) {
             file.write(new byte[64]);
@@ -178,7 +178,7 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldTellThatAFileWasTruncated() throws Exception {
+    void shouldReportATruncatedFile() throws Exception {
         original.fill();
         try (RandomAccessFile file = new RandomAccessFile(original.segment().toFile(), "rw")) {
             file.setLength(original.offsetOf("third order") + 3);
@@ -192,7 +192,7 @@ class JournalRepairSystemTest {
     }
 
     @Test
-    void shouldCopyWhatIsSoundAndRefuseDirectoriesThatWillNotDo() throws Exception {
+    void shouldCopyAnIntactJournalAndRejectUnsuitableDirectories() throws Exception {
         original.fill();
 
         CliRun sound = repair();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Segments missing at either end of the log leave no gap between the files, and are found all the same. */
 class MissingSegmentTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;
-    /** So much that the broker writes a checkpoint as it stops. */
+    /** Enough for the broker to write a checkpoint when it stops. */
     private static final int MESSAGES = 120;
 
     private static final byte[] BODY = new byte[10_000];
@@ -81,7 +81,7 @@ class MissingSegmentTest {
 
     @ParameterizedTest
     @CsvSource({"false,false", "true,false", "true,true"})
-    void shouldRefuseALogWithoutItsOldestSegment(boolean isCompacted, boolean hasCheckpoint) throws Exception {
+    void shouldRejectALogWithoutItsOldestSegment(boolean isCompacted, boolean hasCheckpoint) throws Exception {
         fill(isCompacted);
         if (!hasCheckpoint) {
             Files.delete(journal().resolve("checkpoint.epc"));
@@ -93,7 +93,7 @@ class MissingSegmentTest {
     }
 
     @Test
-    void shouldRefuseALogWithoutItsNewestSegments() throws Exception {
+    void shouldRejectALogWithoutItsNewestSegments() throws Exception {
         fill(false);
         String firstMissing = segments().get(3).file();
         try (Stream<Path> files = Files.list(journal())) {

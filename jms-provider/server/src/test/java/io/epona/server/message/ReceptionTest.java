@@ -27,7 +27,7 @@ class ReceptionTest {
     private static final long TIMEOUT_MS = 10;
 
     private final Queue<String> bodies = new ArrayDeque<>();
-    /** What had been written each time that a message was acknowledged. */
+    /** The output written at the time of each acknowledgement. */
     private final List<String> acknowledged = new ArrayList<>();
 
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -44,7 +44,7 @@ class ReceptionTest {
     }
 
     @Test
-    void shouldAcknowledgeBatchWiseWhileMoreIsThere() throws JMSException, CommandException {
+    void shouldAcknowledgeInBatchesWhileMoreIsAvailable() throws JMSException, CommandException {
         for (int i = 0; i < 101; i++) {
             bodies.add("x");
         }
@@ -55,7 +55,7 @@ class ReceptionTest {
     }
 
     @Test
-    void shouldTakeNoMoreThanAskedFor() throws JMSException, CommandException {
+    void shouldReceiveNoMoreThanRequested() throws JMSException, CommandException {
         bodies.addAll(List.of("a", "b", "c"));
 
         new Reception(written, progress, 2, TIMEOUT_MS).run(consumer());

@@ -16,7 +16,7 @@ class SendResultTest {
     private final SendResult result = new SendResult(new Progress(new PrintWriter(new StringWriter()), "sent"));
 
     @Test
-    void shouldBeContentWhenEverythingWasConfirmed() throws CommandException {
+    void shouldSucceedWhenEverythingWasConfirmed() throws CommandException {
         result.confirmed(3);
 
         assertFalse(result.hasFailed());

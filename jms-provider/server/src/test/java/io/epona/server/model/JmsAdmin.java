@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 final class JmsAdmin implements AdminDriver {
     private static final LongConsumer NO_PROGRESS = count -> {};
 
-    /** Not during a run, unless that is at midnight before a leap day. */
+    /** Never due during a run, unless that is at midnight before a leap day. */
     private static final String SELDOM = "0 0 29 2 *";
 
     private final EponaAdmin admin;

@@ -26,7 +26,7 @@ final class JmsApplication implements AutoCloseable {
     private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(1);
 
     final XAConnection connection;
-    /** What reports call its connection. */
+    /** The name of its connection in reports. */
     final String name;
 
     private final List<FrameProxy> proxies = new ArrayList<>();
@@ -106,8 +106,8 @@ final class JmsApplication implements AutoCloseable {
     }
 
     /**
-     * The last frames of a close are not answered. If a proxy dropped them, the broker would keep the consumers for a resume. A
-     * connection with an active branch stays open, so the deadline is no failure.
+     * The last frames of a close get no response. If a proxy dropped them, the broker would keep the consumers for a
+     * resume. A connection with an active branch stays open, so reaching the deadline is not a failure.
      */
     private void awaitProxies() {
         long startNs = System.nanoTime();

@@ -10,7 +10,7 @@ import javax.transaction.xa.XAException;
 interface JmsCall<T> {
     T call() throws JMSException, XAException, IOException, InterruptedException;
 
-    /** One that yields none. */
+    /** A call without a result. */
     @FunctionalInterface
     interface Action {
         void run() throws JMSException, XAException, IOException, InterruptedException;

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /** Translates messages and destinations between the model and JMS. */
 final class JmsMessages {
-    /** The model's clock stands still here, and what is a second away for it does not come during a run. */
+    /** The model's clock stands still here, so one model second must be longer than any run. */
     static final long TIME_FACTOR = 3_600;
 
     private static final Set<String> PROVIDERS_OWN = Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup");

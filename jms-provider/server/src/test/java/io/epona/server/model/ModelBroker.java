@@ -15,7 +15,7 @@ public interface ModelBroker extends AutoCloseable {
     /** Whether to take one of the model's chances to crash in the middle of a call. */
     boolean takesCrash(Random random);
 
-    /** Ends the serving broker, so that it loses what is not persistent, and returns once one serves again. */
+    /** Stops the serving broker, which loses non-persistent state, and returns once a broker serves again. */
     void restart(boolean isGraceful);
 
     @Override

@@ -16,7 +16,7 @@ import java.util.Random;
 final class ProcessBroker implements ModelBroker {
     private static final int SEGMENT_LENGTH = 64 * 1024;
 
-    /** A start takes a second, so most chances to crash are passed up. */
+    /** A start takes a second, so most crash opportunities are skipped. */
     private static final int CRASH_ONE_IN = 10;
 
     private final Path data;

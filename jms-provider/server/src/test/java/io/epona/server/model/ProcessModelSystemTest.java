@@ -16,7 +16,7 @@ class ProcessModelSystemTest {
     private static final int SHRINK_RUNS = 6;
 
     @Test
-    void shouldDoWhatTheModelPredicts(@TempDir Path directory) {
+    void shouldMatchTheModel(@TempDir Path directory) {
         new ModelCheck(setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
                 .runSeeds(SEED_COUNT);
     }

@@ -52,7 +52,7 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void shouldHaveAlertRulesThatPrometheusTakes() throws IOException, InterruptedException {
+    void shouldHaveAlertRulesThatPrometheusAccepts() throws IOException, InterruptedException {
         promtool("check", FILES.resolve("epona-alerts.yml"));
     }
 
@@ -75,7 +75,7 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void shouldAlertAndDrawByMetricsThatThereAre() throws IOException {
+    void shouldUseOnlyExistingMetricsInAlertsAndDashboards() throws IOException {
         Set<String> known = Arrays.stream(Metric.values()).map(Metric::fullName).collect(Collectors.toSet());
         HISTOGRAMS.forEach(name -> known.add(name + "_bucket"));
         for (String file : List.of("epona-alerts.yml", "epona-dashboard.json")) {

@@ -16,7 +16,9 @@ public final class DroppingBalancer implements AutoCloseable {
     private final int brokerPort;
     private final int dropCount;
 
-    /** @param dropCount how many sockets it drops, closing and resetting by turns, before it forwards to the broker */
+    /**
+     * @param dropCount how many sockets it drops, alternately closing and resetting, before it forwards to the broker
+     */
     public DroppingBalancer(int brokerPort, int dropCount) throws IOException {
         this.brokerPort = brokerPort;
         this.dropCount = dropCount;

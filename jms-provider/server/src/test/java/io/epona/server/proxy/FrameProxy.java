@@ -28,7 +28,7 @@ public final class FrameProxy implements AutoCloseable {
     private volatile Rule rule = ALL;
     private volatile boolean isClosed;
 
-    /** What becomes of a frame; called on the thread of its connection and direction. */
+    /** Decides the fate of a frame. Called on the thread of its connection and direction. */
     @FunctionalInterface
     public interface Rule {
         /**
@@ -59,12 +59,12 @@ public final class FrameProxy implements AutoCloseable {
         return "epona://127.0.0.1:" + port();
     }
 
-    /** Where connections lead from now on. */
+    /** Sets the target port of new connections. */
     public void leadTo(int port) {
         brokerPort = port;
     }
 
-    /** What becomes of frames from now on. */
+    /** Sets the rule for subsequent frames. */
     public void rule(Rule newRule) {
         rule = newRule;
     }
@@ -84,7 +84,7 @@ public final class FrameProxy implements AutoCloseable {
             try {
                 connect(server.accept());
             } catch (IOException e) {
-                // The proxy has been closed, which ends the loop, or there is no broker at this moment.
+                // The proxy has been closed, which ends the loop, or the broker is currently down.
                 continue;
             }
         }
@@ -103,9 +103,8 @@ public final class FrameProxy implements AutoCloseable {
         open.add(client);
         open.add(broker);
         if (isClosed) {
-            // 1. The proxy closes, while a thread still waits for the next client. 2. The system gives it one that
-            // comes back at
-            // once. 3. All connections have been cut, but for this one.
+            // 1. The proxy closes while a thread is still blocked in accept. 2. The OS hands that thread a client that
+            // reconnects at once. 3. All connections have been cut except this one.
             cut();
             return;
         }
@@ -124,7 +123,7 @@ public final class FrameProxy implements AutoCloseable {
                 isWhole = length == frame.limit();
             }
         } catch (IOException e) {
-            // One side has gone, and the other is to go as well.
+            // One side has closed, so close the other as well.
             isClosed |= server.isClosed();
         } finally {
             end(from);

@@ -77,7 +77,7 @@ public final class ReleasedData {
         }
     }
 
-    /** Checks all that every release stores, and consumes it. */
+    /** Checks and consumes the data that every release stores. */
     public void assertWhole() throws JMSException, XAException {
         try (EponaAdmin admin = EponaAdmin.connect(uri)) {
             assertEquals(Map.of("maxDeliveries", "1"), admin.queue("poison").properties());
@@ -147,7 +147,7 @@ public final class ReleasedData {
     }
 
     private static void assertSubscriptions(JMSContext context) {
-        // With other terms than the stored ones, either call would replace the subscription with an empty one.
+        // With settings other than the stored ones, either call would replace the subscription with an empty one.
         JMSConsumer high =
                 context.createDurableConsumer(context.createTopic("prices.eur"), "high", "price > 10", false);
         assertEquals("50", high.receiveBody(String.class, TIMEOUT_MS));

@@ -26,10 +26,10 @@ final class ReleasedDataWriter {
     static final Xid LARGE_BRANCH = BranchXid.of(1, new byte[] {2}, new byte[] {1});
     static final long DELAY_MS = Duration.ofDays(36_500).toMillis();
 
-    /** So many messages exceed {@code limits.transaction=1000}. */
+    /** This many messages exceed {@code limits.transaction=1000}. */
     static final int LARGE_COUNT = 20;
 
-    /** So many messages of 8 KiB fill more than two segments of 64 KiB, which makes a checkpoint due. */
+    /** This many messages of 8 KiB fill more than two segments of 64 KiB, which makes a checkpoint due. */
     static final int FILLER_COUNT = 24;
 
     private static final int TIMEOUT_MS = 30_000;
@@ -64,7 +64,7 @@ final class ReleasedDataWriter {
                         .setProperty("customer", "c" + i)
                         .send(context.createQueue("indexed"), filler(i));
             }
-            // Behind the checkpoint.
+            // Written after the checkpoint.
             send(context, "history", texts("history", 3));
             try (JMSConsumer consumer = context.createConsumer(context.createQueue("history"))) {
                 consumer.receive(TIMEOUT_MS);

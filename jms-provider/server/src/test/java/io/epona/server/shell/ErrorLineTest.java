@@ -8,22 +8,22 @@ import org.junit.jupiter.api.Test;
 
 class ErrorLineTest {
     @Test
-    void shouldPutAMessageOfSeveralLinesIntoOne() {
+    void shouldJoinAMultiLineMessage() {
         assertEquals("write failed: disk full", ErrorLine.cause(new IOException("write failed:\n  disk full")));
     }
 
     @Test
-    void shouldSayWhatIsWrongWithAFileWhoseExceptionOnlyNamesIt() {
+    void shouldDescribeAFileErrorWhoseMessageIsOnlyThePath() {
         assertEquals("NoSuchFileException: orders.txt", ErrorLine.cause(new NoSuchFileException("orders.txt")));
     }
 
     @Test
-    void shouldNameTheExceptionIfItSaysNothing() {
+    void shouldNameTheExceptionIfItHasNoMessage() {
         assertEquals("IOException", ErrorLine.cause(new IOException()));
     }
 
     @Test
-    void shouldGoDownToTheRoot() {
+    void shouldReportTheRootCause() {
         IOException failure = new IOException("sync failed", new IOException("x", new IOException("disk gone")));
 
         assertEquals("sync failed cause=disk gone", ErrorLine.rootCause(failure));
@@ -31,7 +31,7 @@ class ErrorLineTest {
     }
 
     @Test
-    void shouldSayWhyASegmentMayHaveGone() {
+    void shouldExplainAMissingSegment() {
         assertEquals(
                 "segment was deleted while the command was running, run it again: file=/data/0000000000000000.epj",
                 ErrorLine.cause(new NoSuchFileException("/data/0000000000000000.epj")));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageSourceTest {
     @Test
-    void shouldGiveEachLineAndTheLastOneWithoutALineBreakToo() throws IOException {
+    void shouldReturnEachLineIncludingAnUnterminatedLastOne() throws IOException {
         try (MessageSource source = lines("a\n\nä".getBytes(StandardCharsets.UTF_8))) {
             assertEquals("a", source.next());
             assertEquals("", source.next());
@@ -23,14 +23,14 @@ class MessageSourceTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNotUtf8() throws IOException {
+    void shouldRejectInvalidUtf8() throws IOException {
         try (MessageSource source = lines(new byte[] {'a', (byte) 0xFF, '\n'})) {
             assertThrows(IOException.class, source::next);
         }
     }
 
     @Test
-    void shouldNotTakeAByteOrderMarkForText() throws IOException {
+    void shouldStripAByteOrderMark() throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
             try (MessageSource source = lines("\uFEFFfirst\r\nsecond".getBytes(charset))) {
                 assertEquals("first", source.next());
@@ -40,7 +40,7 @@ class MessageSourceTest {
     }
 
     @Test
-    void shouldMakeAsManyBodiesOfTheLengthAskedFor() throws IOException {
+    void shouldGenerateTheRequestedCountAndSize() throws IOException {
         try (MessageSource source = MessageSource.generated(2, 4)) {
             assertEquals("1 xx", source.next());
             assertEquals("2 xx", source.next());
@@ -49,7 +49,7 @@ class MessageSourceTest {
     }
 
     @Test
-    void shouldCutTheNumberWhereTheBodyIsShorter() throws IOException {
+    void shouldTruncateTheNumberInAShortBody() throws IOException {
         try (MessageSource source = MessageSource.generated(1, 0)) {
             assertEquals("", source.next());
             assertNull(source.next());

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class AnswerWatch implements FrameProxy.Rule {
     private static final long LIMIT_MS = 60_000;
     private static final int BODY = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH;
-    /** The number of the request is the first field of each of these frames. */
+    /** The request id is the first field of each of these frames. */
     private static final int REQUEST = BODY;
 
     private static final int VERB = BODY + CompleteBranchEncoder.verbEncodingOffset();

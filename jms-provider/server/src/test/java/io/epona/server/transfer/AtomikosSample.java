@@ -13,7 +13,7 @@ import jakarta.transaction.RollbackException;
 public final class AtomikosSample {
     public static void main(String[] arguments) throws Exception {
         System.setProperty("com.atomikos.icatch.log_base_dir", arguments[2]);
-        // A name for this process, which no other has that uses these brokers; it stays the same.
+        // A stable name for this process, unique among the processes that use these brokers.
         System.setProperty("com.atomikos.icatch.tm_unique_name", "bridge-1");
         AtomikosConnectionFactoryBean from = factory("from", arguments[0]);
         AtomikosConnectionFactoryBean to = factory("to", arguments[1]);

@@ -70,7 +70,7 @@ class CommitOutcomeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldTellTheOutcomeWhenCommitIsCalledAgain(boolean isAnswerLost) throws Exception {
+    void shouldReportTheOutcomeWhenCommitIsCalledAgain(boolean isAnswerLost) throws Exception {
         CommitGap gap = new CommitGap(isAnswerLost);
         proxy.rule(gap);
         try (Connection connection = factory.createConnection();
@@ -84,7 +84,7 @@ class CommitOutcomeTest {
     }
 
     @Test
-    void shouldNotKnowTheOutcomeWhenTheConnectionHasFailedForGood() throws Exception {
+    void shouldNotKnowTheOutcomeWhenTheConnectionHasFailedPermanently() throws Exception {
         CommitGap gap = new CommitGap(true);
         proxy.rule(gap);
         try (Connection connection = factory.createConnection();
@@ -99,7 +99,7 @@ class CommitOutcomeTest {
     }
 
     @Test
-    void shouldSayThatNothingWasCommittedWhenTheConnectionHadFailedBefore() throws Exception {
+    void shouldReportNoCommitWhenTheConnectionHadFailedBefore() throws Exception {
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             session.createProducer(session.createQueue("orders")).send(session.createMessage());
@@ -124,7 +124,7 @@ class CommitOutcomeTest {
         assertEquals(isCommitted ? 2 : 0, orderCount());
     }
 
-    /** Lets the first commit get lost, or the answer to it. */
+    /** Drops the first commit or its response. */
     private static final class CommitGap implements FrameProxy.Rule {
         private final boolean isAnswerLost;
         private final CountDownLatch released = new CountDownLatch(1);

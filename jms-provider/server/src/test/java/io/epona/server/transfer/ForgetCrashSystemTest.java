@@ -32,7 +32,7 @@ class ForgetCrashSystemTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldReportADecisionUntilItIsForgotten(When when) throws Exception {
+    void shouldReportAHeuristicOutcomeUntilItIsForgotten(When when) throws Exception {
         try (TransferRig rig = new TransferRig(directory);
                 XAConnection connection =
                         new EponaXAConnectionFactory(rig.proxy().uri()).createXAConnection()) {
@@ -73,7 +73,7 @@ class ForgetCrashSystemTest {
         rig.startBroker();
     }
 
-    /** To whoever asks, as to a transaction manager that was killed, too. */
+    /** The outcome is reported to any caller, including a transaction manager that was killed. */
     private static void assertReported(TransferRig rig) throws Exception {
         try (XAConnection other = new EponaXAConnectionFactory(rig.brokerUri()).createXAConnection()) {
             XAResource resource = other.createXASession().getXAResource();
@@ -83,11 +83,11 @@ class ForgetCrashSystemTest {
         }
     }
 
-    /** The question is asked again, and the broker knows nothing any more of what it has forgotten. */
+    /** The request is repeated, and the broker no longer knows the forgotten branch. */
     private static void forgetUnanswered(TransferRig rig, XAResource resource) throws Exception {
         AnswerWatch watch = new AnswerWatch(Call.FORGET);
         rig.proxy().rule(watch);
-        // A thread of its own: of the common pool, where the end of a process is told, there may be one alone.
+        // Uses a dedicated thread: the common pool, which reports process exits, may have only one.
         CompletableFuture<Integer> answer = CompletableFuture.supplyAsync(
                 () -> {
                     try {

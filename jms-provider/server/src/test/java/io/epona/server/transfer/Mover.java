@@ -41,7 +41,10 @@ final class Mover implements AutoCloseable {
         ofDatabase = new StoppingResource(rows.getXAResource(), Side.DATABASE, onPoint);
     }
 
-    /** How it is to end. Where it is rolled back when prepared, {@code side} is the one that is, and comes first. */
+    /**
+     * How the transaction is to end. For a rollback after prepare, {@code side} is the prepared resource and comes
+     * first.
+     */
     record Ending(Side side, Call call) {}
 
     /**

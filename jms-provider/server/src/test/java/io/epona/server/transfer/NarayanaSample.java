@@ -40,7 +40,7 @@ public final class NarayanaSample {
         }
     }
 
-    /** @param node a name for this process, which no other has that uses these brokers; it stays the same */
+    /** @param node a stable name for this process, unique among the processes that use these brokers */
     private static void configure(String node, String directory) throws Exception {
         arjPropertyManager.getCoreEnvironmentBean().setNodeIdentifier(node);
         jtaPropertyManager.getJTAEnvironmentBean().setXaRecoveryNodes(List.of(node));

@@ -20,7 +20,7 @@ public final class OutcomeSample {
             for (String text : texts) {
                 orders.send(session.createTextMessage(text));
             }
-            // One more in the same transaction: where it is, the others are.
+            // A marker in the same transaction: if it was committed, so were the others.
             MessageProducer commits = session.createProducer(session.createQueue("commits"));
             commits.setTimeToLive(3_600_000);
             Message mark = session.createMessage();
@@ -38,7 +38,7 @@ public final class OutcomeSample {
         return isCommitted(factory, id);
     }
 
-    /** To be asked again later if it throws, since the broker is still out of reach. */
+    /** If this throws, the broker is still unreachable: call it again later. */
     public static boolean isCommitted(ConnectionFactory factory, String id) throws JMSException {
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession();

@@ -123,7 +123,7 @@ class SampleSystemTest {
     }
 
     @Test
-    void shouldBeWhatTheManualQuotesAndNames() throws Exception {
+    void shouldMatchTheExcerptsInTheManual() throws Exception {
         assertQuoted(
                 "transactions.md",
                 OutcomeSample.class,
@@ -161,7 +161,7 @@ class SampleSystemTest {
         void await() throws Exception;
     }
 
-    /** Kills the program as soon as something has come about. */
+    /** Kills the program as soon as the condition holds. */
     private static void runUntil(Class<?> sample, String[] arguments, Waiting waiting) throws Exception {
         CliProcess process = CliProcess.startClass(sample.getName(), arguments);
         try {
@@ -181,7 +181,7 @@ class SampleSystemTest {
         }
     }
 
-    /** Narayana has a file for each transaction that is not over. */
+    /** Narayana keeps a file for each unfinished transaction. */
     private static void awaitNoEntries(Path log) throws IOException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
         while (!entries(log).isEmpty()) {

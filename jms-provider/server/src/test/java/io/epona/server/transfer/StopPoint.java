@@ -16,12 +16,12 @@ record StopPoint(Side side, Call call, When when) {
         COMMIT,
         /** Of a branch that is not prepared. */
         ROLLBACK,
-        /** Of a branch that is prepared, since the other side refuses. */
+        /** Rollback of a prepared branch, because the other resource votes no. */
         ROLLBACK_PREPARED,
-        /** Of a branch that an operator has decided while it was prepared. */
+        /** Forgetting a prepared branch that an operator has completed heuristically. */
         FORGET;
 
-        /** Whether the transaction manager has decided to commit when it comes to this. */
+        /** Whether the transaction manager has decided to commit by this point. */
         boolean isDecided() {
             return this == COMMIT || this == FORGET;
         }
@@ -34,7 +34,7 @@ record StopPoint(Side side, Call call, When when) {
     /** A moment of a call. */
     enum When {
         BEFORE,
-        /** The resource has done it, and the answer has not come: what a proxy sees, not the caller. */
+        /** The resource has done the work, but the response has not arrived. Only a proxy sees this, not the caller. */
         UNANSWERED,
         AFTER
     }

@@ -26,7 +26,7 @@ final class StoppingResource implements XAResourceWrapper {
         this.onPoint = onPoint;
     }
 
-    /** Whether it refuses the next preparation. */
+    /** Sets whether the next prepare fails. */
     void setRefusing(boolean refuses) {
         isRefusing = refuses;
     }

@@ -46,7 +46,7 @@ class TransferCrashSystemTest {
     private CliProcess broker;
 
     @Test
-    void shouldHaveEachMoveOnBothSidesOrOnNeither() throws Exception {
+    void shouldCommitEachMoveOnBothSidesOrNeither() throws Exception {
         int runs = Integer.getInteger("epona.transfer.runs", 1);
         for (int run = 0; run < runs; run++) {
             long seed = Long.getLong("epona.transfer.seed", run + 1L);
@@ -99,7 +99,7 @@ class TransferCrashSystemTest {
                 broker.close();
             }
             if (victim == 1) {
-                // The process that moves lives, and finds the broker that comes back.
+                // The moving process survives and reconnects to the restarted broker.
                 startBroker(place);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_KILL_DELAY_MS)));
             }
@@ -141,7 +141,7 @@ class TransferCrashSystemTest {
         }
     }
 
-    /** The broker waits for a killed consumer for a while, so does this. */
+    /** The broker waits a while for a killed consumer, so this method does too. */
     private static List<String> drain(Session session, String queue) throws Exception {
         List<String> texts = new ArrayList<>();
         try (MessageConsumer consumer = session.createConsumer(session.createQueue(queue))) {

@@ -88,7 +88,7 @@ final class TransferLane {
         }
     }
 
-    /** A transaction manager that lives brings its transaction to the end, whatever the broker has been through. */
+    /** A surviving transaction manager completes its transaction, whatever happened to the broker. */
     private void finish(int number, StopPoint point, String what) throws Exception {
         boolean isMoved =
                 !point.call().isRollback() && (!victim.isMover() || point.call().isDecided());

@@ -34,7 +34,7 @@ class TransferMatrixSystemTest {
     @TempDir
     private Path directory;
 
-    /** Who is killed. */
+    /** The process that is killed. */
     enum Victim {
         BROKER,
         MOVER,
@@ -66,7 +66,7 @@ class TransferMatrixSystemTest {
     }
 
     @Test
-    void shouldHaveEachMoveOnBothSidesOrOnNeither() throws Exception {
+    void shouldCommitEachMoveOnBothSidesOrNeither() throws Exception {
         ExecutorService lanes = Executors.newFixedThreadPool(Victim.values().length);
         try {
             List<Future<?>> ends = new ArrayList<>();

@@ -132,7 +132,7 @@ final class TransferProcess implements AutoCloseable {
             outcome = point.call() == Call.ROLLBACK_PREPARED ? "undone" : "refused: " + e;
         }
         if (point.call() == Call.FORGET) {
-            // Narayana goes on after a commit that an operator has made before it, and forgets that when it recovers.
+            // Narayana continues after an operator's heuristic commit, and forgets the branch during recovery.
             recovery.run();
         }
         System.out.println("done " + name + " " + outcome);

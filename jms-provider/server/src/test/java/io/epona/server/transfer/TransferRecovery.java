@@ -84,8 +84,8 @@ final class TransferRecovery implements AutoCloseable {
     }
 
     /**
-     * Has the log say where a branch is. A branch that is over is not listed any more; so Narayana takes one that it does
-     * not find as done only if it knows that it has asked there.
+     * Records in the log which resource has a branch. A completed branch is no longer listed, so Narayana treats a
+     * missing branch as done only if it knows that it has asked the right resource.
      */
     private static final class Names implements XAResourceRecordWrappingPlugin {
         @Override

@@ -35,7 +35,7 @@ final class TransferRig implements AutoCloseable {
 
     TransferRig(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
-        // The first message may be given back with each kill, and is not to be dead-lettered.
+        // The first message may be requeued with each kill, and must not be dead-lettered.
         Files.writeString(
                 directory.resolve("epona.properties"),
                 "resumeGraceMs=" + GRACE_MS + "\ndestinations.#.maxDeliveries=0\n");
@@ -101,7 +101,7 @@ final class TransferRig implements AutoCloseable {
         }
     }
 
-    /** Whether the broker tells a transaction manager of a branch. */
+    /** Whether the broker reports an in-doubt branch to a transaction manager. */
     boolean isInDoubt() throws Exception {
         try (XAConnection connection = new EponaXAConnectionFactory(brokerUri).createXAConnection()) {
             XAResource resource = connection.createXASession().getXAResource();
@@ -109,7 +109,7 @@ final class TransferRig implements AutoCloseable {
         }
     }
 
-    /** What a queue holds, in the order of the texts. */
+    /** The contents of a queue, sorted by text. */
     List<String> browse(String queue) throws Exception {
         List<String> texts = new ArrayList<>();
         try (Connection connection = new EponaConnectionFactory(brokerUri).createConnection();
@@ -124,14 +124,14 @@ final class TransferRig implements AutoCloseable {
         return texts;
     }
 
-    /** Consumes so many messages of a queue and then finds none any more; in the order of the texts. */
+    /** Consumes this many messages, checks that none remain, and returns them sorted by text. */
     List<String> drain(String queue, int count) throws Exception {
         List<String> texts = new ArrayList<>();
         try (Connection connection = new EponaConnectionFactory(brokerUri).createConnection();
                 Session session = connection.createSession();
                 MessageConsumer consumer = session.createConsumer(session.createQueue(queue))) {
             connection.start();
-            // What a killed process had comes back once its connection is given up.
+            // The messages of a killed process are requeued once its connection expires.
             for (Message next = consumer.receive(LATE_MS);
                     next != null;
                     next = consumer.receive(texts.size() < count ? LATE_MS : EMPTY_MS)) {

@@ -304,7 +304,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldMoveMessagesWithAllThatTheyWereSentWith() throws Exception {
+    void shouldMoveMessagesWithAllHeadersAndProperties() throws Exception {
         TextMessage sent = context.createTextMessage("body");
         sent.setStringProperty("name", "value");
         sent.setJMSCorrelationID("correlation");
@@ -362,7 +362,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldWakeConsumersOfTheQueueThatIsMovedTo() throws Exception {
+    void shouldWakeConsumersOfTheTargetQueue() throws Exception {
         send("from", 3);
         try (JMSConsumer consumer = context.createConsumer(context.createQueue("to"))) {
             assertEquals(
@@ -377,7 +377,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldGoOnAfterARestartOfTheBroker() throws Exception {
+    void shouldContinueAfterABrokerRestart() throws Exception {
         send("orders", 1);
         restartBroker();
 
@@ -387,7 +387,7 @@ class AdministrationTest extends JmsTest {
     }
 
     @Test
-    void shouldSayWhenItIsClosed() {
+    void shouldFailWhenClosed() {
         admin.close();
 
         JMSException e = assertThrows(JMSException.class, () -> admin.createQueue("q"));

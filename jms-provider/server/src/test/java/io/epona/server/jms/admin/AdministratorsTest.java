@@ -47,7 +47,7 @@ class AdministratorsTest extends JmsTest {
     }
 
     @Test
-    void shouldLetAdministratorsAdminister() throws Exception {
+    void shouldAllowAdministrators() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri(), "ops", "secret")) {
             admin.createQueue("q");
             assertEquals(1, admin.destinations("").size());
@@ -56,7 +56,7 @@ class AdministratorsTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseOthers() throws Exception {
+    void shouldRejectOtherUsers() throws Exception {
         assertThrows(JMSSecurityException.class, () -> EponaAdmin.connect(uri(), "ops", "wrong"));
         for (String user : new String[] {null, "alice"}) {
             try (EponaAdmin admin = EponaAdmin.connect(uri(), user, "secret")) {
@@ -79,7 +79,7 @@ class AdministratorsTest extends JmsTest {
     }
 
     @Test
-    void shouldLetAdministratorsAloneDecideBranches() throws Exception {
+    void shouldLetOnlyAdministratorsCompleteBranches() throws Exception {
         BranchXid xid = BranchXid.of(7, new byte[] {1}, new byte[0]);
         try (XAConnection connection = new EponaXAConnectionFactory(uri()).createXAConnection("alice", "secret")) {
             XASession session = connection.createXASession();

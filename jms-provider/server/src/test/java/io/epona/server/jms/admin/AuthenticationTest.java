@@ -77,7 +77,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldServeAUserWhoKnowsThePassword() {
+    void shouldAcceptACorrectPassword() {
         try (JMSContext context = factory().createContext("alice", PASSWORD)) {
             assertSendsAndReceives(context);
         }
@@ -87,7 +87,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldTakeAClientIdAfterTheUserWasRecognised() throws Exception {
+    void shouldAcceptAClientIdAfterAuthentication() throws Exception {
         try (Connection connection = factory().createConnection("alice", PASSWORD)) {
             connection.setClientID("billing");
             assertEquals("billing", connection.getClientID());
@@ -95,7 +95,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldNotTellAWrongPasswordFromAnUnknownUser() {
+    void shouldNotDistinguishAWrongPasswordFromAnUnknownUser() {
         JMSException wrong =
                 assertThrows(JMSSecurityException.class, () -> factory().createConnection("alice", "wrong"));
         JMSException unknown =
@@ -109,7 +109,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseWrongPasswordsInEveryKindOfConnection() {
+    void shouldRejectWrongPasswordsInEveryKindOfConnection() {
         assertThrows(JMSSecurityException.class, () -> factory().createQueueConnection("alice", "x"));
         assertThrows(JMSSecurityException.class, () -> factory().createTopicConnection("alice", "x"));
         assertThrows(JMSSecurityRuntimeException.class, () -> factory().createContext("alice", "x"));
@@ -123,7 +123,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldWantAUserIfThereAreAny() throws Exception {
+    void shouldRequireAuthenticationIfUsersExist() throws Exception {
         for (String nobody : new String[] {null, ""}) {
             try (Connection connection = factory().createConnection(nobody, "x")) {
                 JMSException e = assertThrows(JMSSecurityException.class, connection::start);
@@ -136,7 +136,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldServeUsersAndOthersIfToldSo() throws Exception {
+    void shouldAcceptUsersAndAnonymousClientsIfConfigured() throws Exception {
         isAnonymousAllowed = true;
         restartBroker();
 
@@ -159,7 +159,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveUpForGoodWhenThePasswordIsNotRightAnyMore() throws Exception {
+    void shouldFailPermanentlyWhenThePasswordIsNoLongerValid() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = factory().createConnection("alice", PASSWORD)) {
             connection.setExceptionListener(failures::add);
@@ -175,7 +175,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldNotServeAUserWhoseBrokerHasNone() throws Exception {
+    void shouldRejectAUserIfTheBrokerHasNoUsers() throws Exception {
         try (EponaBroker open = EponaBroker.builder().inMemory().port(0).start()) {
             JMSException e = assertThrows(
                     JMSSecurityException.class,
@@ -185,7 +185,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldLoseTheUserWhenTheFactoryIsStored() throws Exception {
+    void shouldDropTheUserWhenTheFactoryIsStored() throws Exception {
         EponaConnectionFactory factory = new EponaConnectionFactory(uri(), "alice", PASSWORD);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
@@ -203,7 +203,7 @@ class AuthenticationTest extends JmsTest {
     }
 
     @Test
-    void shouldNotStartWithAUsersFileThatItDoesNotUnderstand() throws Exception {
+    void shouldNotStartWithAnInvalidUsersFile() throws Exception {
         String verifier = ScramVerifier.of("x".toCharArray(), ScramVerifier.MIN_ITERATIONS)
                 .text();
         List<String> wrong = List.of(

@@ -40,7 +40,7 @@ class ConnectionReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellWhoConsumesAndWhatIsNotAcknowledged() throws Exception {
+    void shouldReportConsumersAndUnacknowledgedMessages() throws Exception {
         send(3);
         long startMs = nowMs();
         try (EponaAdmin admin = EponaAdmin.connect(uri());
@@ -73,7 +73,7 @@ class ConnectionReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellWhatConnectionsAreCalled() throws Exception {
+    void shouldReportConnectionNames() throws Exception {
         String named = uri() + (uri().contains("?") ? "&" : "?") + "connectionName=orders%2FBilling+bean";
         try (EponaAdmin admin = EponaAdmin.connect(uri());
                 JMSContext context = new EponaConnectionFactory(named).createContext()) {
@@ -88,7 +88,7 @@ class ConnectionReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellOfEachOfManyConsumersOnce() throws Exception {
+    void shouldReportEachOfManyConsumersOnce() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri());
                 Connection one = connect("one");
                 Connection other = connect("other")) {
@@ -105,7 +105,7 @@ class ConnectionReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseADestinationThatThereIsNot() throws Exception {
+    void shouldRejectAnUnknownDestination() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             JMSException unknown = assertThrows(JMSException.class, () -> rows(admin, "consumers", "queue://nothing"));
             assertEquals("EPONA-2007", unknown.getErrorCode());
@@ -115,7 +115,7 @@ class ConnectionReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldCloseAConnectionForGoodAndGiveItsMessagesToOthers() throws Exception {
+    void shouldCloseAConnectionPermanentlyAndRedeliverItsMessages() throws Exception {
         send(1);
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (EponaAdmin admin = EponaAdmin.connect(uri());

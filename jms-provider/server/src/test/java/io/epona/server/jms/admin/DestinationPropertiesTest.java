@@ -40,7 +40,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
         }
     }
 
-    /** Sends a message and rolls it back until it does not come again. */
+    /** Sends a message and rolls it back until it is no longer redelivered. */
     private int deliveriesOf(String queue, String deadLetters) throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -70,7 +70,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldCountMoreThanTheSettingsForTheName() throws Exception {
+    void shouldOverrideTheConfiguredSettings() throws Exception {
         admin(admin -> admin.setQueueProperties("orders", true, ONCE));
 
         assertEquals(1, deliveriesOf("orders", "bad.orders"));
@@ -78,7 +78,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldLeaveAloneWhatIsNotNamedAndTakeBackWhatIs() throws Exception {
+    void shouldChangeOrResetOnlyTheNamedProperties() throws Exception {
         admin(admin -> {
             admin.setQueueProperties("orders", true, ONCE);
             Map<String, String> changes = new HashMap<>();
@@ -94,7 +94,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldHoldForTheSubscriptionsOfATopic() throws Exception {
+    void shouldApplyToTheSubscriptionsOfATopic() throws Exception {
         admin(admin -> admin.setTopicProperties("news", true, ONCE));
         try (Connection connection = connect("one")) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -113,7 +113,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldBeRefusedWithTheKeyAndWhatIsAllowed() throws Exception {
+    void shouldBeRejectedWithTheKeyAndAllowedValues() throws Exception {
         refuses("key=maxDeliveries value=-1 allowed=0..", Map.of("maxDeliveries", "-1"));
         refuses("key=redeliveryJitter value=2 allowed=0..1", Map.of("redeliveryJitter", "2"));
         refuses("no such property: key=colour allowed=atLimit,deadLetterQueue,", Map.of("colour", "red"));
@@ -122,7 +122,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldBeKeptOverReclaimAndRestarts() throws Exception {
+    void shouldSurviveCompactionAndRestarts() throws Exception {
         admin(admin -> {
             admin.setQueueProperties("orders", true, ONCE);
             admin.setTopicProperties("news", true, Map.of("expiryQueue", "late"));
@@ -142,7 +142,7 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldEndWithTheDestination() throws Exception {
+    void shouldBeDeletedWithTheDestination() throws Exception {
         admin(admin -> {
             admin.setQueueProperties("orders", true, ONCE);
             admin.deleteQueue("orders", true);

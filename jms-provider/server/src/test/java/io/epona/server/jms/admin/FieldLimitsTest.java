@@ -102,7 +102,7 @@ class FieldLimitsTest extends JmsTest {
         }
     }
 
-    /** Learns from a rejection how long the body may be. */
+    /** Derives the maximum body size from a rejection. */
     private static int sendLongest(Session session, MessageProducer producer) throws JMSException {
         byte[] body = new byte[Protocol.MAX_MESSAGE_LENGTH];
         BytesMessage message = session.createBytesMessage();

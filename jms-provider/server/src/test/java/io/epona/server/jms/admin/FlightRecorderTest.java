@@ -22,7 +22,7 @@ class FlightRecorderTest extends SmallSegmentsTest {
     private static final Set<String> EVENTS = Set.of("epona.Sync", "epona.SegmentChange", "epona.Reclaim");
 
     @Test
-    void shouldTellOfSyncsSegmentsAndReclaim() throws Exception {
+    void shouldRecordSyncsSegmentsAndCompaction() throws Exception {
         Path file = directory.resolve("broker.jfr");
         try (Recording recording = new Recording();
                 Connection connection = connect()) {

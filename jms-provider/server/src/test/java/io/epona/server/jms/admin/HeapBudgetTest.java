@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever fills the heap budget, the broker rejects more of it, stays drainable, and recovers once it is drained. */
 class HeapBudgetTest extends JmsTest {
     private static final int BUDGET = 96 * 1024;
-    /** Nothing takes less than a byte. */
+    /** Every item takes at least one byte. */
     private static final int MORE_THAN_FITS = BUDGET;
 
     private static final long TIMEOUT_MS = 10_000;
@@ -52,7 +52,7 @@ class HeapBudgetTest extends JmsTest {
     private Session session;
     private MessageProducer producer;
 
-    /** Makes the broker hold one more of something. */
+    /** Makes the broker hold one more item. */
     private interface Growth {
         void add(int index) throws Exception;
     }

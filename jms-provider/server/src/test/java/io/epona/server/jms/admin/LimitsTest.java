@@ -73,7 +73,7 @@ class LimitsTest extends JmsTest {
         return texts;
     }
 
-    /** Waits until a queue has so many messages. */
+    /** Waits until a queue has this many messages. */
     private void awaitCount(String queue, int count) throws JMSException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
@@ -86,7 +86,7 @@ class LimitsTest extends JmsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT})
-    void shouldNameDestinationLimitAndSlowestConsumerToWhoWaitsForTooLong(int mode) throws Exception {
+    void shouldNameDestinationLimitAndSlowestConsumerOnASendTimeout(int mode) throws Exception {
         try (Connection slow = connect("sleeper");
                 Connection connection = new EponaConnectionFactory(uri() + "?sendTimeoutMs=50").createConnection()) {
             Session receiving = slow.createSession(true, Session.SESSION_TRANSACTED);
@@ -112,7 +112,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldLetSendersGoOnWhenThereIsRoom() throws Exception {
+    void shouldUnblockSendersWhenThereIsRoom() throws Exception {
         try (JMSContext context = context(0);
                 JMSContext receiving = context(0)) {
             send(context, "block", LIMIT);
@@ -126,7 +126,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldLetATransactionThroughThatMakesRoom() throws Exception {
+    void shouldAdmitATransactionThatFreesRoom() throws Exception {
         try (JMSContext context = context(0);
                 Connection connection = connect()) {
             send(context, "block", LIMIT);
@@ -140,7 +140,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseAtOnce() throws Exception {
+    void shouldRejectAtOnce() throws Exception {
         try (JMSContext context = context(0)) {
             send(context, "refuse", LIMIT);
             JMSRuntimeException refusal = assertThrows(JMSRuntimeException.class, () -> send(context, "refuse", 1));
@@ -172,7 +172,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveUpTheOldest() throws Exception {
+    void shouldDeadLetterTheOldest() throws Exception {
         try (JMSContext context = context(0)) {
             send(context, "give", LIMIT + 2);
             awaitCount("give", LIMIT);
@@ -186,7 +186,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldDropWhatIsTooOldThoughNothingComes() throws Exception {
+    void shouldDropAgedMessagesWithoutNewSends() throws Exception {
         try (JMSContext context = context(0)) {
             send(context, "brief", 2);
         }
@@ -194,7 +194,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldTakeOverLimitsThatADestinationIsGiven() throws Exception {
+    void shouldApplyLimitsSetOnADestination() throws Exception {
         try (JMSContext context = context(50);
                 EponaAdmin admin = EponaAdmin.connect(uri())) {
             send(context, "others", 4);
@@ -211,7 +211,7 @@ class LimitsTest extends JmsTest {
     }
 
     @Test
-    void shouldHoldForEachSubscription() throws Exception {
+    void shouldApplyToEachSubscription() throws Exception {
         try (JMSContext context = context(50);
                 EponaAdmin admin = EponaAdmin.connect(uri())) {
             admin.setTopicProperties("news", true, Map.of("maxMessages", "2"));

@@ -38,7 +38,7 @@ class MessageSweepTest extends XaTest {
     private static final long TTL_MS = 300;
     private static final long OUTAGE_MS = 2_000;
 
-    /** From the next start on. */
+    /** Takes effect at the next start. */
     private int graceMs = 5_000;
 
     @Override
@@ -81,7 +81,7 @@ class MessageSweepTest extends XaTest {
         }
     }
 
-    /** A started connection whose consumers have one message at a time. */
+    /** A started connection whose consumers get one message at a time. */
     private Connection connectGreedless() throws JMSException {
         Connection connection = new EponaConnectionFactory(uri() + "?prefetchMessages=1").createConnection();
         connection.start();
@@ -146,7 +146,7 @@ class MessageSweepTest extends XaTest {
     }
 
     @Test
-    void shouldDeliverAMovedMessageAtItsTime() throws Exception {
+    void shouldDeliverAMovedMessageAtItsDueTime() throws Exception {
         admin(admin -> admin.createQueue("others"));
         sendDelayed("orders", SHORT_DELAY_MS, "late");
 
@@ -164,7 +164,7 @@ class MessageSweepTest extends XaTest {
     }
 
     @Test
-    void shouldMoveWhatWaitsForRedeliveryAsNotDeliveredBefore() throws Exception {
+    void shouldResetTheDeliveryCountOfAMovedMessageAwaitingRedelivery() throws Exception {
         sendReady("slow.orders", "a");
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
@@ -187,7 +187,7 @@ class MessageSweepTest extends XaTest {
     }
 
     @Test
-    void shouldLeaveWhatIsDeliveredAndCountIt() throws Exception {
+    void shouldSkipAndCountDeliveredMessages() throws Exception {
         for (int mode : new int[] {Session.CLIENT_ACKNOWLEDGE, Session.SESSION_TRANSACTED}) {
             String orders = "orders." + mode;
             String others = "others." + mode;
@@ -208,7 +208,7 @@ class MessageSweepTest extends XaTest {
     }
 
     @Test
-    void shouldCountOnlyWhatIsSelectedAndBeforeTheLimit() throws Exception {
+    void shouldCountOnlySelectedMessagesBeforeTheLimit() throws Exception {
         try (Connection connection = connectGreedless();
                 Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
             MessageProducer producer = session.createProducer(session.createQueue("orders"));
@@ -231,7 +231,7 @@ class MessageSweepTest extends XaTest {
     }
 
     @Test
-    void shouldLeaveWhatPreparedBranchesHaveLockedAndSent() throws Exception {
+    void shouldSkipMessagesLockedOrSentByPreparedBranches() throws Exception {
         sendReady("in", "1", "2", "3", "4");
         Xid committed;
         Xid rolledBack;
@@ -255,7 +255,7 @@ class MessageSweepTest extends XaTest {
         assertEquals(List.of("4"), drain("moved", 1));
     }
 
-    /** The queue does not expire anything before it is known that its consumer is gone: then purge and expiry are due. */
+    /** The queue expires nothing until its consumer is known to be gone; then both purge and expiry are due. */
     @Test
     void shouldLeaveExpiredMessagesToTheBroker() throws Exception {
         graceMs = SHORT_DELAY_MS;
@@ -285,9 +285,9 @@ class MessageSweepTest extends XaTest {
         }
     }
 
-    /** Otherwise a message would be there twice, at the client that has it and in the other queue. */
+    /** Otherwise a message would exist twice: at the client that holds it and in the other queue. */
     @Test
-    void shouldWaitAfterARestartForClientsThatMayHaveMessages() throws Exception {
+    void shouldWaitAfterARestartForClientsThatMayHoldMessages() throws Exception {
         sendReady("orders", "held", "b");
         try (Connection connection = connectGreedless();
                 Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
@@ -295,7 +295,7 @@ class MessageSweepTest extends XaTest {
             Message held = consumer.receive(TIMEOUT_MS);
             assertNotNull(held);
             stopBroker();
-            // Long enough for the client to try less often, so that the administrator comes first.
+            // Long enough for the client to back off, so that the administrator connects first.
             awaitMs(nowMs() + OUTAGE_MS);
             startBroker();
 
@@ -308,9 +308,9 @@ class MessageSweepTest extends XaTest {
         }
     }
 
-    /** A consumer that is gone for good would have the deletion wait. */
+    /** A consumer that never returns would otherwise block the deletion. */
     @Test
-    void shouldDeleteByForceWithoutWaitingForAnybody() throws Exception {
+    void shouldDeleteByForceWithoutWaiting() throws Exception {
         graceMs = 3_600_000;
         sendReady("orders", "held", "b");
         Connection connection = connectGreedless();

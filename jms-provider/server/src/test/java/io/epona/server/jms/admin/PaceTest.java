@@ -43,7 +43,7 @@ class PaceTest extends JmsTest {
         return session.createConsumer(session.createTopic("news"));
     }
 
-    /** Subscribes with a listener that takes a moment for each message. */
+    /** Subscribes with a listener that is slow to process each message. */
     private static CountDownLatch follow(Connection connection, int count) throws JMSException {
         CountDownLatch missing = new CountDownLatch(count);
         subscribe(connection.createSession()).setMessageListener(message -> {
@@ -58,14 +58,14 @@ class PaceTest extends JmsTest {
     }
 
     @Test
-    void shouldBeThatOfTheSubscribersAtWork() throws Exception {
+    void shouldThrottleToTheRateOfActiveSubscribers() throws Exception {
         try (Connection connection = connect();
                 EponaAdmin admin = EponaAdmin.connect(uri())) {
             for (int i = 0; i < SUBSCRIBERS; i++) {
                 follow(connection, 1);
             }
 
-            // It takes a moment until it is known what subscribers take.
+            // It takes a moment to measure the subscribers' rate.
             long startNs = System.nanoTime();
             while (System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(1)) {
                 publish();
@@ -77,7 +77,7 @@ class PaceTest extends JmsTest {
     }
 
     @Test
-    void shouldNotBeThatOfASubscriberThatHasStopped() throws Exception {
+    void shouldIgnoreAStoppedSubscriber() throws Exception {
         try (Connection connection = connect();
                 EponaAdmin admin = EponaAdmin.connect(uri())) {
             MessageConsumer stopped = subscribe(connection.createSession());
@@ -94,7 +94,7 @@ class PaceTest extends JmsTest {
     }
 
     @Test
-    void shouldNotWaitForMessagesThatATransactionGathers() throws Exception {
+    void shouldNotWaitForMessagesHeldInATransaction() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
             MessageConsumer consumer = subscribe(session);

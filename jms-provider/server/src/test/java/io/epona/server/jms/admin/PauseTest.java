@@ -75,7 +75,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveNothingToReceiversUntilResumed() throws Exception {
+    void shouldDeliverNothingUntilResumed() throws Exception {
         try (JMSContext context = context(0)) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
             admin.pauseQueue("orders", Paused.RECEIVERS, "disk is changed");
@@ -93,7 +93,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldLetWhatIsInFlightBeCommitted() throws Exception {
+    void shouldLetInFlightMessagesBeCommitted() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
             session.createProducer(session.createQueue("orders")).send(session.createMessage());
@@ -109,7 +109,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldTellSendersWhyTheirTimeIsUp() throws Exception {
+    void shouldTellSendersWhyTheyTimedOut() throws Exception {
         admin.pauseQueue("orders", Paused.SENDERS, "stocktaking");
         for (int mode : new int[] {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT}) {
             try (Connection connection = new EponaConnectionFactory(uri() + "?sendTimeoutMs=50").createConnection()) {
@@ -129,7 +129,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldLetSendersGoOnInTheirOrder() throws Exception {
+    void shouldUnblockSendersInOrder() throws Exception {
         admin.pauseQueue("orders", Paused.SENDERS, "");
         try (JMSContext context = context(0)) {
             CountDownLatch sent = new CountDownLatch(3);
@@ -150,7 +150,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldLastOverARestart() throws Exception {
+    void shouldSurviveARestart() throws Exception {
         admin.pauseQueue("orders", Paused.BOTH, "moving");
         restartBroker();
         try (EponaAdmin later = EponaAdmin.connect(uri());
@@ -168,7 +168,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldHoldForSubscriptionsToATopic() throws Exception {
+    void shouldApplyToSubscriptionsOfATopic() throws Exception {
         try (JMSContext context = context(50)) {
             JMSConsumer early = context.createConsumer(context.createTopic("news"));
             admin.pauseTopic("news", Paused.RECEIVERS, "");
@@ -185,7 +185,7 @@ class PauseTest extends JmsTest {
     }
 
     @Test
-    void shouldRollBackATransactionThatWaitsForTooLong() throws Exception {
+    void shouldRollBackATransactionThatTimesOut() throws Exception {
         admin.pauseQueue("orders", Paused.SENDERS, "stocktaking");
         try (Connection connection = new EponaConnectionFactory(uri() + "?sendTimeoutMs=50").createConnection()) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);

@@ -93,7 +93,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseSendsOfWhoHasLostTheRight() throws Exception {
+    void shouldRejectSendsAfterThePermissionIsRevoked() throws Exception {
         try (JMSContext alice = as("alice")) {
             Queue queue = alice.createQueue("q");
             alice.createProducer().send(queue, "before");
@@ -113,7 +113,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveOthersTheMessagesOfWhoMayReceiveNoMore() throws Exception {
+    void shouldRedeliverToOthersAfterTheReceivePermissionIsRevoked() throws Exception {
         try (JMSContext alice = as("alice");
                 JMSContext bob = as("bob")) {
             Queue queue = alice.createQueue("q");
@@ -127,13 +127,13 @@ class ReloadTest extends JmsTest {
             assertEquals("second", bob.createConsumer(queue).receiveBody(String.class, TIMEOUT_MS));
             assertInstanceOf(JMSSecurityException.class, awaitFailure());
             assertThrows(JMSSecurityRuntimeException.class, () -> consumer.receive(TIMEOUT_MS));
-            // The rest of the connection goes on.
+            // The rest of the connection keeps working.
             alice.createProducer().send(alice.createQueue("other"), "text");
         }
     }
 
     @Test
-    void shouldRollBackATransactionWhoseSenderLosesTheRight() throws Exception {
+    void shouldRollBackATransactionWhoseSenderLosesThePermission() throws Exception {
         try (JMSContext alice = as("alice");
                 JMSContext transacted = alice.createContext(JMSContext.SESSION_TRANSACTED)) {
             transacted.createProducer().send(transacted.createQueue("q"), "text");
@@ -145,7 +145,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldDisconnectWhoHasLostTheAccount() throws Exception {
+    void shouldDisconnectADeletedUser() throws Exception {
         try (Connection connection = new EponaConnectionFactory(uri()).createConnection("alice", "secret")) {
             connection.setExceptionListener(failures::add);
             connection.start();
@@ -159,7 +159,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldDisconnectWhoDoesNotKnowTheNewPassword() throws Exception {
+    void shouldDisconnectAUserWhosePasswordChanged() throws Exception {
         try (JMSContext alice = as("alice");
                 JMSContext bob = as("bob")) {
             Queue queue = bob.createQueue("q");
@@ -179,7 +179,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldChangeNothingForAFileWithAMistake() throws Exception {
+    void shouldChangeNothingForAnInvalidFile() throws Exception {
         try (JMSContext alice = as("alice")) {
             Queue queue = alice.createQueue("q");
             alice.createProducer().send(queue, "before");
@@ -195,7 +195,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldNoticeByItselfThatAFileHasChanged() throws Exception {
+    void shouldDetectAChangedFileAutomatically() throws Exception {
         try (JMSContext alice = as("alice")) {
             alice.createConsumer(alice.createQueue("q"));
 
@@ -206,7 +206,7 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
-    void shouldLetAdministratorsAloneReload() throws Exception {
+    void shouldLetOnlyAdministratorsReload() throws Exception {
         try (EponaAdmin alice = EponaAdmin.connect(uri(), "alice", "secret")) {
             assertThrows(JMSSecurityException.class, alice::reload);
             reload("allow alice administer broker\n");

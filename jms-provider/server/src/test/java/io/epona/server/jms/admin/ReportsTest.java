@@ -48,7 +48,7 @@ class ReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellHowMessagesCameToAQueueAndLeftIt() throws Exception {
+    void shouldReportEnqueueAndDequeueCounts() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri());
                 JMSContext context = new EponaConnectionFactory(uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
             admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "2"));
@@ -94,7 +94,7 @@ class ReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellSinceWhenTheOldestMessageIsThereThatDoesNotWait() throws Exception {
+    void shouldReportTheArrivalOfTheOldestUndelayedMessage() throws Exception {
         long startMs = nowMs();
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             Queue queue = context.createQueue("orders");
@@ -111,7 +111,7 @@ class ReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellHowLongMessagesTakeFromStageToStage() throws Exception {
+    void shouldReportStageLatencies() throws Exception {
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext(JMSContext.CLIENT_ACKNOWLEDGE)) {
             Queue queue = context.createQueue("orders");
             context.createProducer().send(queue, "a").send(queue, "b");
@@ -124,12 +124,12 @@ class ReportsTest extends JmsTest {
         Map<Object, Long> counts = new LinkedHashMap<>();
         rows("stages").forEach(row -> counts.merge(row.get("stage"), (Long) row.get("count"), Long::sum));
 
-        // The acknowledgement is a commit. Of the two that the consumer had, it is seen of one how long that took.
+        // The acknowledgement is a commit. Its latency is sampled for one of the consumer's two messages.
         assertEquals("{written=3, synced=3, confirmed=3, handed_out=2, acknowledged=1}", counts.toString());
     }
 
     @Test
-    void shouldCountForATopicWhatItsFormerSubscriptionsHad() throws Exception {
+    void shouldIncludeFormerSubscriptionsInTopicCounts() throws Exception {
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             Topic topic = context.createTopic("news");
             for (int i = 0; i < 2; i++) {
@@ -149,7 +149,7 @@ class ReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldTellOfEachOfManyOnce() throws Exception {
+    void shouldReportEachOfManyOnce() throws Exception {
         Set<String> names = new HashSet<>();
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             for (int i = 0; i < 250; i++) {
@@ -175,7 +175,7 @@ class ReportsTest extends JmsTest {
 
             Map<String, Object> status = rows("status").get(0);
 
-            // The one that asks has a connection and a session, too.
+            // The requesting client has a connection and a session, too.
             assertEquals(2L, status.get("connections"));
             assertEquals(2L, status.get("consumers"));
         }
@@ -186,7 +186,7 @@ class ReportsTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseAReportThatThereIsNot() {
+    void shouldRejectAnUnknownReport() {
         JMSException e = assertThrows(JMSException.class, () -> rows("weather"));
 
         assertEquals("EPONA-5001", e.getErrorCode());

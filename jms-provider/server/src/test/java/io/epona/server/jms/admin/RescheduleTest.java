@@ -79,7 +79,7 @@ class RescheduleTest extends JmsTest {
     }
 
     @Test
-    void shouldListWhatWaits() throws Exception {
+    void shouldListDelayedMessages() throws Exception {
         send("ready", 0, 4);
         String id = send("tomorrow", DAY_MS, 4);
         String urgent = send("urgent", 2 * DAY_MS, 9);
@@ -93,7 +93,7 @@ class RescheduleTest extends JmsTest {
     }
 
     @Test
-    void shouldListAsMuchAsThereIs() throws Exception {
+    void shouldListAnyNumberOfMessages() throws Exception {
         for (int i = 0; i < 250; i++) {
             send("message " + i, DAY_MS, i % 10);
         }
@@ -103,7 +103,7 @@ class RescheduleTest extends JmsTest {
     }
 
     @Test
-    void shouldDeliverEarlierAndStayMovedOverRestarts() throws Exception {
+    void shouldDeliverEarlierAndKeepTheNewTimeAcrossRestarts() throws Exception {
         String id = send("tomorrow", DAY_MS, 4);
         send("next week", 7 * DAY_MS, 4);
         Instant inTwoDays = Instant.ofEpochMilli(nowMs() + 2 * DAY_MS);
@@ -119,7 +119,7 @@ class RescheduleTest extends JmsTest {
     }
 
     @Test
-    void shouldCancelWhatWaitsAndNothingElse() throws Exception {
+    void shouldCancelOnlyDelayedMessages() throws Exception {
         send("ready", 0, 4);
         send("tomorrow", DAY_MS, 4);
         assertEquals(

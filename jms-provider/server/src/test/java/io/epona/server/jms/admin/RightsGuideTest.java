@@ -22,7 +22,7 @@ class RightsGuideTest {
     private static final String FENCE = "```";
 
     @Test
-    void shouldUnderstandTheExampleOfTheManual(@TempDir Path directory) throws Exception {
+    void shouldParseTheExampleOfTheManual(@TempDir Path directory) throws Exception {
         String page = Files.readString(Path.of("../../docs/rights.md"));
         int start = page.indexOf(FENCE) + FENCE.length();
         Path file = Files.writeString(
@@ -42,7 +42,7 @@ class RightsGuideTest {
         assertEquals(0, line(users, Right.ADMINISTER, "broker", "desk"));
     }
 
-    /** Which line decides, negative if it denies; 0 if none does. */
+    /** The deciding line, negative if it denies; 0 if no line matches. */
     private static int line(Users users, Right right, String destination, String... roles) {
         ScramVerifier verifier = ScramVerifier.of("secret".toCharArray(), ScramVerifier.MIN_ITERATIONS);
         User user = new User("alice", verifier, Set.copyOf(Arrays.asList(roles)));

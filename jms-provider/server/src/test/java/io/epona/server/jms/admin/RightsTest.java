@@ -119,7 +119,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldShowThePastOfWhatOneAdministers() throws Exception {
+    void shouldShowTheHistoryOfAdministeredDestinations() throws Exception {
         String id;
         try (JMSContext admin = as(User.ADMIN)) {
             admin.createProducer().send(admin.createQueue("desk.in"), "letter");
@@ -145,7 +145,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldWantARightToCreateWhatDoesNotExist() {
+    void shouldRequireAPermissionToAutoCreate() {
         try (JMSContext shop = as("shop");
                 JMSContext billing = as("billing")) {
             Queue queue = billing.createQueue("orders.none");
@@ -163,7 +163,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNotPersistentToo() {
+    void shouldRejectNonPersistentMessagesToo() {
         try (JMSContext billing = as("billing");
                 JMSContext shop = as("shop")) {
             JMSProducer producer = billing.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
@@ -187,7 +187,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldRollBackATransactionThatSendsWhereItMayNot() {
+    void shouldRollBackATransactionWithAnUnauthorizedSend() {
         try (JMSContext shop = as("shop");
                 JMSContext billing = as("billing");
                 JMSContext transacted = billing.createContext(JMSContext.SESSION_TRANSACTED)) {
@@ -201,7 +201,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldTreatAPatternOfTopicsAsAllThatItMayStandFor() {
+    void shouldAuthorizeATopicPatternForEveryPossibleMatch() {
         try (JMSContext shop = as("shop")) {
             shop.createConsumer(shop.createTopic("news.#")).close();
             assertRefused("line=4", () -> shop.createConsumer(shop.createTopic("#")));
@@ -210,7 +210,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveSubscriptionsToThoseWhoMayReceiveFromTheirTopic() throws Exception {
+    void shouldRequireTheTopicReceivePermissionForSubscriptions() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri(), "admin", "secret")) {
             admin.createTopic("payroll.may");
         }
@@ -231,7 +231,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldAskForNoRightAtTemporaryDestinations() {
+    void shouldRequireNoPermissionForTemporaryDestinations() {
         try (JMSContext asking = as("shop");
                 JMSContext answering = as("billing")) {
             TemporaryQueue answers = asking.createTemporaryQueue();
@@ -241,7 +241,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldHoldClientsWithoutAUserToTheRulesForEverybody() {
+    void shouldApplyTheRulesForEverybodyToAnonymousClients() {
         try (JMSContext nobody = new EponaConnectionFactory(uri()).createContext();
                 JMSContext billing = as("billing")) {
             billing.createConsumer(billing.createTopic("news")).close();
@@ -253,7 +253,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldLetTheRoleAdminDoEverything() throws Exception {
+    void shouldLetTheAdminRoleDoEverything() throws Exception {
         try (JMSContext context = as("admin");
                 EponaAdmin admin = EponaAdmin.connect(uri(), "admin", "secret")) {
             context.createProducer().send(context.createQueue("payroll.may"), "salary");
@@ -294,7 +294,7 @@ class RightsTest extends JmsTest {
     }
 
     @Test
-    void shouldNotStartWithRulesThatItDoesNotUnderstand() throws Exception {
+    void shouldNotStartWithInvalidRules() throws Exception {
         List<String> wrong = List.of(
                 "allow shop send",
                 "permit shop send queue://q",

@@ -33,7 +33,7 @@ class ScheduleTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldSayAtOnceWhatCannotBe() throws Exception {
+    void shouldRejectInvalidSchedulesAtOnce() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             refuses(admin, "never fires", new Schedule("never", "0 0 30 2 *", UTC, "queue://jobs", ""));
             refuses(admin, "field=hour value=25", new Schedule("never", "0 25 * * *", UTC, "queue://jobs", ""));
@@ -46,7 +46,7 @@ class ScheduleTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldKeepSchedulesWhenTheLogLosesItsStart() throws Exception {
+    void shouldKeepSchedulesAfterCompaction() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri());
                 Connection connection = connect()) {
             admin.createSchedule(new Schedule("nightly", "0 3 * * *", UTC, "queue://jobs", "go", Map.of("a", "b")));

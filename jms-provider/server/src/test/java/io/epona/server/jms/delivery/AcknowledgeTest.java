@@ -69,7 +69,7 @@ class AcknowledgeTest extends JmsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.DUPS_OK_ACKNOWLEDGE})
-    void shouldCloseWhateverIsNotConfirmed(int mode) throws Exception {
+    void shouldCloseDespiteUnconfirmedAcknowledgements(int mode) throws Exception {
         for (int deliveryMode : new int[] {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT}) {
             send(deliveryMode);
             try (Connection connection = connectImpatiently()) {

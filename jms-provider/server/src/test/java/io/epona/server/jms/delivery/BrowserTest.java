@@ -54,7 +54,7 @@ class BrowserTest extends JmsTest {
     }
 
     @Test
-    void shouldShowAllInOrderOfDeliveryAndTakeNone() throws Exception {
+    void shouldListAllInDeliveryOrderWithoutConsuming() throws Exception {
         try (Connection connection = connectFetching(3)) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("ordered");
@@ -105,7 +105,7 @@ class BrowserTest extends JmsTest {
     }
 
     @Test
-    void shouldShowWhatIsSelected() throws Exception {
+    void shouldShowSelectedMessages() throws Exception {
         try (Connection connection = connectFetching(2)) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("some");
@@ -119,7 +119,7 @@ class BrowserTest extends JmsTest {
     }
 
     @Test
-    void shouldShowTheQueueAsItWas() throws Exception {
+    void shouldShowASnapshotOfTheQueue() throws Exception {
         try (Connection connection = connectFetching(2)) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("snapshot");
@@ -138,7 +138,7 @@ class BrowserTest extends JmsTest {
     }
 
     @Test
-    void shouldPassOverWhatWasConsumedMeanwhileAndShowWhatIsInFlight() throws Exception {
+    void shouldSkipConsumedMessagesAndShowThoseInFlight() throws Exception {
         try (Connection connection = connectFetching(2);
                 Session session = connection.createSession();
                 Session consuming = connection.createSession(true, Session.SESSION_TRANSACTED)) {
@@ -158,7 +158,7 @@ class BrowserTest extends JmsTest {
     }
 
     @Test
-    void shouldNotShowWhatHasExpired() throws Exception {
+    void shouldNotShowExpiredMessages() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("expiring");
@@ -218,7 +218,7 @@ class BrowserTest extends JmsTest {
     }
 
     @Test
-    void shouldBrowseVeryMany() throws Exception {
+    void shouldBrowseManyMessages() throws Exception {
         int count = 100_000;
         try (Connection connection = connect();
                 Session sending = connection.createSession(true, Session.SESSION_TRANSACTED);

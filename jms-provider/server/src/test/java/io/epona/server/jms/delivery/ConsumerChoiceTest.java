@@ -47,12 +47,12 @@ class ConsumerChoiceTest extends JmsTest {
             MessageConsumer standby = session.createConsumer(session.createQueue("orders"));
             Session working = near.createSession();
             MessageConsumer worker = working.createConsumer(working.createQueue("orders"));
-            // A consumer of an empty queue is there a moment before it is served.
+            // A consumer of an empty queue is registered a moment before it is served.
             do {
                 send(session, "begin");
             } while (worker.receive(500) == null);
             while (standby.receiveNoWait() != null) {
-                // It came before the other one was served.
+                // It arrived before the other consumer was served.
             }
 
             send(session, "1", "2", "3");
@@ -68,7 +68,7 @@ class ConsumerChoiceTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveAnExclusiveQueueToOneConsumerAfterTheOther() throws Exception {
+    void shouldGiveAnExclusiveQueueToOneConsumerAtATime() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             admin.setQueueProperties("orders", true, Map.of("exclusive", "true"));
         }

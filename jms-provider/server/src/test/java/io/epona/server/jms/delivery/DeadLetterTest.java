@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class DeadLetterTest extends JmsTest {
     private static final int MAX = 3;
 
-    /** Every destination gives up after some deliveries, most of them to a queue of their own. */
+    /** Every destination dead-letters after a few deliveries, most of them to their own queue. */
     static DestinationSettings settings() {
         DeliveryPolicy common = new DeliveryPolicy(MAX, 0, 1, 0, 0, "DEAD.*", "");
         DeliveryPolicy dropping = new DeliveryPolicy(MAX, 0, 1, 0, 0, "", "");
@@ -65,7 +65,7 @@ class DeadLetterTest extends JmsTest {
         }
     }
 
-    /** Rolls back as often as a message is delivered that is poison; returns the texts of the others. */
+    /** Rolls back every delivery of a poison message; returns the texts of the others. */
     private static List<String> consume(Session session, MessageConsumer consumer, int count) throws JMSException {
         List<String> processed = new ArrayList<>();
         while (processed.size() < count) {
@@ -81,7 +81,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepAllOfAMessageThatIsGivenUp() throws Exception {
+    void shouldPreserveADeadLetteredMessage() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("orders");
@@ -159,7 +159,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldNameTheSubscriptionThatGaveUp() throws Exception {
+    void shouldNameTheOriginatingSubscription() throws Exception {
         try (Connection connection = connect("reader-1");
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Topic topic = session.createTopic("news");
@@ -185,7 +185,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveUpWhatIsNotPersistent() throws Exception {
+    void shouldDeadLetterNonPersistentMessages() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("light");
@@ -203,7 +203,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldNotGiveUpFromADeadLetterQueue() throws Exception {
+    void shouldNotDeadLetterFromADeadLetterQueue() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("twice");
@@ -220,7 +220,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldDropOrDeliverForEverIfThePolicySaysSo() throws Exception {
+    void shouldDropOrRedeliverForeverByPolicy() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue dropping = session.createQueue("dropping");
@@ -238,7 +238,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldSelectAndBrowseByWhyAMessageWasGivenUp() throws Exception {
+    void shouldSelectAndBrowseByDeadLetterReason() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("selected");
@@ -257,7 +257,7 @@ class DeadLetterTest extends JmsTest {
     }
 
     @Test
-    void shouldSendAGivenUpMessageAgain() throws Exception {
+    void shouldResendADeadLetteredMessage() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("again");

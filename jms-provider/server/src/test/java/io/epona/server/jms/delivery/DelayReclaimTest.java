@@ -46,7 +46,7 @@ class DelayReclaimTest extends JmsTest {
         MessageProducer producer = session.createProducer(queue);
         MessageConsumer consumer = session.createConsumer(queue);
         Path first = journal().resolve("0000000000000000.epj");
-        // At least so many that a checkpoint is worth while.
+        // Enough to make a checkpoint worthwhile.
         for (int i = 0; i < 2_000 && (i < 300 || Files.exists(first)); i++) {
             BytesMessage message = session.createBytesMessage();
             message.writeBytes(new byte[8 * 1024]);
@@ -95,7 +95,7 @@ class DelayReclaimTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepThemInTheLogAlone() throws Exception {
+    void shouldKeepDelaysInTheLogAlone() throws Exception {
         prepare();
         stopBroker();
         Files.deleteIfExists(journal().resolve("checkpoint.epc"));
@@ -106,7 +106,7 @@ class DelayReclaimTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepThemInACheckpoint() throws Exception {
+    void shouldKeepDelaysInACheckpoint() throws Exception {
         prepare();
         stopBroker();
         assertTrue(Files.exists(journal().resolve("checkpoint.epc")), "no checkpoint");

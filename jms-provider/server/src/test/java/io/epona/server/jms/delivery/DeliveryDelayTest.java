@@ -39,7 +39,7 @@ class DeliveryDelayTest extends JmsTest {
     private static final long DELAY_MS = 700;
     private static final long LONG_DELAY_MS = 3_600_000;
 
-    /** Receives a message and checks that its time has come. */
+    /** Receives a message and checks that it is due. */
     private static Message receiveDue(MessageConsumer consumer) throws JMSException {
         Message message = consumer.receive(TIMEOUT_MS);
         assertNotNull(message, "no message came in time");
@@ -49,7 +49,7 @@ class DeliveryDelayTest extends JmsTest {
     }
 
     @Test
-    void shouldDeliverInTheOrderOfTheTimes() throws Exception {
+    void shouldDeliverInDueTimeOrder() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Queue queue = session.createQueue("delayed");
@@ -114,7 +114,7 @@ class DeliveryDelayTest extends JmsTest {
     }
 
     @Test
-    void shouldHideFromBrowsersWhatIsNotDue() throws Exception {
+    void shouldHideDelayedMessagesFromBrowsers() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Queue queue = session.createQueue("browsed");
@@ -132,7 +132,7 @@ class DeliveryDelayTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveADelayedMessageOfATopicToTheSubscriptionsOfItsSending() throws Exception {
+    void shouldDeliverADelayedTopicMessageToSubscriptionsExistingAtSendTime() throws Exception {
         try (Connection connection = connect("delays");
                 Session session = connection.createSession()) {
             Topic topic = session.createTopic("delayed");
@@ -150,7 +150,7 @@ class DeliveryDelayTest extends JmsTest {
     }
 
     @Test
-    void shouldExpireBeforeADelayThatIsLonger() throws Exception {
+    void shouldExpireBeforeALongerDelay() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Queue queue = session.createQueue("expiring");
@@ -196,7 +196,7 @@ class DeliveryDelayTest extends JmsTest {
     }
 
     @Test
-    void shouldSelectAmongWhatIsDue() throws Exception {
+    void shouldSelectAmongDueMessages() throws Exception {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         try (Connection connection = connect();
@@ -259,7 +259,7 @@ class DeliveryDelayTest extends JmsTest {
     private static final class Ignored implements CompletionListener {
         @Override
         public void onCompletion(Message message) {
-            // What counts is what is received.
+            // The test checks only what is received.
         }
 
         @Override

@@ -42,7 +42,7 @@ class DeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldRedeliverWhatWasNotAcknowledged() throws Exception {
+    void shouldRedeliverUnacknowledgedMessages() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             Queue queue = session.createQueue("redeliver");
@@ -71,7 +71,7 @@ class DeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveBackWhatAClosedConnectionDidNotAcknowledge() throws Exception {
+    void shouldRequeueUnacknowledgedMessagesOfAClosedConnection() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             Queue queue = session.createQueue("given-back");
@@ -269,7 +269,7 @@ class DeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldGoOnOverARestartWithoutAnException() throws Exception {
+    void shouldContinueAcrossARestartWithoutAnException() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
             Queue queue = session.createQueue("survivors");
@@ -296,7 +296,7 @@ class DeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong() throws Exception {
+    void shouldDescribeTheError() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("q");

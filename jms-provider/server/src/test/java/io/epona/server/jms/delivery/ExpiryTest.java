@@ -39,7 +39,7 @@ class ExpiryTest extends JmsTest {
     }
 
     @Test
-    void shouldMoveToTheExpiryQueueAtItsTimeWithoutAConsumer() throws Exception {
+    void shouldMoveToTheExpiryQueueOnTimeWithoutAConsumer() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Queue queue = session.createQueue("kept.orders");
@@ -64,7 +64,7 @@ class ExpiryTest extends JmsTest {
         }
     }
 
-    /** The consumer has it all the time, and asks for it too late. */
+    /** The message is prefetched the whole time, and the consumer calls receive too late. */
     @Test
     void shouldExpireInThePrefetchAndNotCountAsAcknowledged() throws Exception {
         for (int mode : new int[] {Session.AUTO_ACKNOWLEDGE, Session.CLIENT_ACKNOWLEDGE, Session.SESSION_TRANSACTED}) {
@@ -163,7 +163,7 @@ class ExpiryTest extends JmsTest {
     }
 
     @Test
-    void shouldExpireWhenItComesBackTooLate() throws Exception {
+    void shouldExpireWhenRequeuedTooLate() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
                 Session other = connection.createSession()) {

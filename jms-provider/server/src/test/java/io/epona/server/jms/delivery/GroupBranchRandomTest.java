@@ -37,7 +37,7 @@ class GroupBranchRandomTest extends XaTest {
     private final Random random = new Random(seed);
     private final List<Worker> workers = new ArrayList<>();
     private final List<Branch> open = new ArrayList<>();
-    /** Of each group, the number of the next message and the undecided branch that has earlier ones. */
+    /** Per group, the number of the next message and the undecided branch that holds earlier ones. */
     private final int[] next = new int[GROUPS];
 
     private final Branch[] holder = new Branch[GROUPS];

@@ -108,7 +108,7 @@ class GroupBranchTest extends XaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldGoOnAfterTheCommitWithNothingRedelivered(boolean isRestarted) throws Exception {
+    void shouldContinueAfterTheCommitWithNothingRedelivered(boolean isRestarted) throws Exception {
         open("", false, "a1", "a2", "a3");
         Xid first = consume("a1");
         resource.prepare(first);
@@ -152,7 +152,7 @@ class GroupBranchTest extends XaTest {
     }
 
     @Test
-    void shouldGiveMoreOfAGroupOnlyToItsOwnBranchThoughAConsumerJoins() throws Exception {
+    void shouldDeliverMoreOfAGroupOnlyToItsOwnBranchWhenAConsumerJoins() throws Exception {
         open("", false, "a1", "a2", "a3");
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
@@ -176,7 +176,7 @@ class GroupBranchTest extends XaTest {
     }
 
     @Test
-    void shouldGiveOtherGroupsToAReceiverThatDoesNotWait() throws Exception {
+    void shouldDeliverOtherGroupsToANonBlockingReceiver() throws Exception {
         open("", false, "a1", "a2", "b1");
         Xid first = consume("a1");
         Xid second = newXid();
@@ -190,7 +190,7 @@ class GroupBranchTest extends XaTest {
     }
 
     @Test
-    void shouldHoldTheGroupBackFromAListener() throws Exception {
+    void shouldWithholdTheGroupFromAListener() throws Exception {
         open("", false, "a1", "a2", "b1");
         Xid first = consume("a1");
         resource.prepare(first);

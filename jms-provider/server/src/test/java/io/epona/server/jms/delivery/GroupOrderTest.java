@@ -30,7 +30,7 @@ class GroupOrderTest extends JmsTest {
     private static final int BODY_LENGTH = 1_000;
 
     private final long seed = System.nanoTime();
-    /** Of each group the number that must come next; whoever has the group changes it. */
+    /** Per group, the next expected number. Only the group's current consumer changes it. */
     private final AtomicIntegerArray next = new AtomicIntegerArray(GROUPS);
 
     private void send(Session session) throws JMSException {
@@ -47,7 +47,7 @@ class GroupOrderTest extends JmsTest {
         session.commit();
     }
 
-    /** Works until nothing is left; opens its consumer anew now and then. */
+    /** Consumes until nothing is left, reopening its consumer occasionally. */
     private void work(int worker) throws Exception {
         Random random = new Random(seed + worker);
         try (Connection connection = connect();
@@ -85,7 +85,7 @@ class GroupOrderTest extends JmsTest {
     }
 
     @Test
-    void shouldHoldWhateverHappens() throws Exception {
+    void shouldKeepGroupOrderUnderAnyDisruption() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
             send(session);

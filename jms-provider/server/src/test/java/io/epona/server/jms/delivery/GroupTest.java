@@ -84,7 +84,7 @@ class GroupTest extends JmsTest {
     }
 
     @Test
-    void shouldHoldUpOnlyTheGroupOfAMessageThatWaits() throws Exception {
+    void shouldBlockOnlyTheGroupOfADelayedMessage() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("slow.orders");
@@ -96,7 +96,7 @@ class GroupTest extends JmsTest {
 
             assertEquals(List.of("b1", "-1", "a1"), receive(consumer, 3));
             session.rollback();
-            // It is given up after its second delivery, and its group goes on.
+            // It is dead-lettered after its second delivery, and its group continues.
             assertEquals(List.of("a2", "b1", "-1"), receive(consumer, 3));
             session.commit();
         }

@@ -51,7 +51,7 @@ class IndividualAcknowledgeTest extends JmsTest {
     }
 
     @Test
-    void shouldAcknowledgeTheMessageAloneInAnyOrder() throws Exception {
+    void shouldAcknowledgeSingleMessagesInAnyOrder() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
             assertEquals(EponaJms.INDIVIDUAL_ACKNOWLEDGE, session.getAcknowledgeMode());
@@ -84,7 +84,7 @@ class IndividualAcknowledgeTest extends JmsTest {
     }
 
     @Test
-    void shouldHoldWhatIsNotAcknowledgedOverARestart() throws Exception {
+    void shouldKeepUnacknowledgedMessagesAcrossARestart() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
             Queue queue = session.createQueue("individual-restart");
@@ -102,7 +102,7 @@ class IndividualAcknowledgeTest extends JmsTest {
     }
 
     @Test
-    void shouldGoOnAfterAListenerThatThrewAndAcknowledgeAllOfAContext() throws Exception {
+    void shouldContinueAfterAThrowingListenerAndAcknowledgeAWholeContext() throws Exception {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         try (Connection connection = connect()) {
             Session session = connection.createSession();
@@ -131,7 +131,7 @@ class IndividualAcknowledgeTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseModesThatDoNotExist() throws Exception {
+    void shouldRejectUnknownModes() throws Exception {
         EponaConnectionFactory factory = new EponaConnectionFactory(uri());
         try (Connection connection = connect()) {
             for (int mode : new int[] {-1, 4, 100, 102}) {

@@ -79,7 +79,7 @@ class LastValueTest extends JmsTest {
     }
 
     @Test
-    void shouldReplaceWhatIsThereWhenTheQueueGetsTheProperty() throws Exception {
+    void shouldReplaceExistingMessagesWhenTheQueueGetsTheProperty() throws Exception {
         Destination prices = session.createQueue("prices");
         for (int i = 0; i < 1_500; i++) {
             send(prices, i % 2 == 0 ? "a" + i : "b" + i + "!");
@@ -92,7 +92,7 @@ class LastValueTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveWhatIsThereToWhatIsNotDueYet() throws Exception {
+    void shouldNotReplaceWithAMessageThatIsNotYetDue() throws Exception {
         admin.setQueueProperties("prices", true, Map.of("lastValueKey", "symbol"));
         Destination prices = session.createQueue("prices");
         send(prices, "a1");
@@ -110,7 +110,7 @@ class LastValueTest extends JmsTest {
     }
 
     @Test
-    void shouldLeaveWhatIsInFlightButNotRequeueIt() throws Exception {
+    void shouldKeepAnInFlightMessageButNotRequeueIt() throws Exception {
         admin.setTopicProperties("prices", true, Map.of("lastValueKey", "symbol"));
         Destination prices = session.createTopic("prices");
         try (Connection other = connect()) {

@@ -53,7 +53,7 @@ class LostHoldTest extends XaTest {
     private Connection whole;
     private Session other;
 
-    /** What happens while the first client is away. */
+    /** What happens while the first client is disconnected. */
     private enum Meanwhile {
         ACKNOWLEDGED,
         ACKNOWLEDGED_THEN_RESTARTED,
@@ -91,7 +91,7 @@ class LostHoldTest extends XaTest {
         return session.createConsumer(session.createQueue(QUEUE));
     }
 
-    /** The first client has one message at work and the others fetched ahead, and loses them all. */
+    /** The first client is processing one message and has prefetched the others, and loses them all. */
     private void loseHold(Meanwhile meanwhile, MessageConsumer successor) throws Exception {
         cutOff();
         if (meanwhile == Meanwhile.RESTARTED_THEN_ACKNOWLEDGED) {
@@ -116,7 +116,7 @@ class LostHoldTest extends XaTest {
         proxy.leadTo(URI.create(uri()).getPort());
     }
 
-    /** The work of the second client counts, and the first finds nothing. */
+    /** The second client's work takes effect, and the first finds nothing. */
     private void assertConsumedOnce(MessageConsumer consumer) throws Exception {
         assertNull(consumer.receiveNoWait());
         other.commit();
@@ -141,7 +141,7 @@ class LostHoldTest extends XaTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseAnAcknowledgement(Meanwhile meanwhile) throws Exception {
+    void shouldRejectAnAcknowledgement(Meanwhile meanwhile) throws Exception {
         for (int mode : new int[] {Session.CLIENT_ACKNOWLEDGE, EponaJms.INDIVIDUAL_ACKNOWLEDGE}) {
             sendAll();
             Session session = cut.createSession(mode);
@@ -245,9 +245,9 @@ class LostHoldTest extends XaTest {
         }
     }
 
-    /** Nobody else has consumed anything, so the work of the first client counts. */
+    /** No other client has consumed anything, so the first client's work takes effect. */
     @Test
-    void shouldGoOnWithWhatOthersGaveBack() throws Exception {
+    void shouldContinueWithMessagesThatOthersRequeued() throws Exception {
         sendAll();
         Session session = cut.createSession(true, Session.SESSION_TRANSACTED);
         MessageConsumer consumer = consume(session);

@@ -26,7 +26,7 @@ class LostLogTest extends JmsTest {
     }
 
     @Test
-    void shouldNotTakeANewMessageForOneThatAClientStillHolds() throws Exception {
+    void shouldNotMistakeANewMessageForOneThatAClientStillHolds() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
             send(session, session.createProducer(session.createQueue("orders")), "old");
@@ -44,7 +44,7 @@ class LostLogTest extends JmsTest {
         }
     }
 
-    /** The first message of the new log, before former clients are back. */
+    /** Sends the first message of the new log before former clients reconnect. */
     private void sendToAnotherPort(String text) throws Exception {
         try (EponaBroker broker = store(EponaBroker.builder()).start();
                 Connection connection = new EponaConnectionFactory(broker.uri()).createConnection();

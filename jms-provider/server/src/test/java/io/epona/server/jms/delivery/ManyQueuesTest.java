@@ -31,7 +31,7 @@ class ManyQueuesTest extends JmsTest implements CompletionListener {
     private final Semaphore receipts = new Semaphore(0);
     private final Semaphore confirmations = new Semaphore(0);
 
-    /** Short and long ones, and some that differ at the beginning only. */
+    /** Short and long names, and some that differ only at the start. */
     private static String name(int number) {
         return switch (number % 4) {
             case 0 -> Integer.toString(number);
@@ -79,7 +79,7 @@ class ManyQueuesTest extends JmsTest implements CompletionListener {
                 assertEquals(all, received.get(name(i)), name(i));
             }
 
-            // One consumer less changes nothing for the others, and its queue keeps what comes.
+            // Closing one consumer does not affect the others, and its queue keeps new messages.
             consumers.get(0).close();
             sendAll(sender);
             assertTrue(receipts.tryAcquire(ROUND_COUNT * (QUEUE_COUNT - 1), TIMEOUT_MS, TimeUnit.MILLISECONDS));
@@ -101,7 +101,7 @@ class ManyQueuesTest extends JmsTest implements CompletionListener {
             for (int i = 0; i < QUEUE_COUNT; i++) {
                 producer.send(session.createQueue(name(i)), message, this);
             }
-            // The message may be changed once all are done with it.
+            // The message may be modified once all sends have completed.
             assertTrue(confirmations.tryAcquire(QUEUE_COUNT, TIMEOUT_MS, TimeUnit.MILLISECONDS));
         }
     }

@@ -52,7 +52,7 @@ class RedeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldKeepWhatAClosedConsumerHasShownForItsTransaction() throws Exception {
+    void shouldKeepMessagesOfAClosedConsumerForItsTransaction() throws Exception {
         try (Connection connection = connect();
                 Connection otherConnection = connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -78,7 +78,7 @@ class RedeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldNotTakeAnotherMessageForOneThatTheBrokerHasLost() throws Exception {
+    void shouldNotMistakeAnotherMessageForOneThatTheBrokerLost() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
                 Session sending = connection.createSession()) {
@@ -92,7 +92,7 @@ class RedeliveryTest extends JmsTest {
                 stopBroker();
                 letTimePass();
                 startBroker();
-                // It comes before the consumer is back, most often, and gets the number of the one that was lost.
+                // This message usually arrives before the consumer resumes, and gets the number of the lost one.
                 try (Connection other = connect();
                         Session otherSession = other.createSession()) {
                     send(otherSession, otherSession.createProducer(queue), "kept");
@@ -104,7 +104,7 @@ class RedeliveryTest extends JmsTest {
         }
     }
 
-    /** So much that a client which tries to connect has come to pause between its attempts. */
+    /** Long enough for a reconnecting client to start backing off. */
     private static void letTimePass() throws Exception {
         try (EponaBroker other = EponaBroker.builder().inMemory().port(0).start();
                 JMSContext context = new EponaConnectionFactory(other.uri()).createContext()) {
@@ -146,7 +146,7 @@ class RedeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldCountWhatClosedConsumersAndSessionsGiveBack() throws Exception {
+    void shouldCountMessagesRequeuedByClosedConsumersAndSessions() throws Exception {
         try (Connection connection = connect()) {
             Queue queue;
             try (Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
@@ -172,7 +172,7 @@ class RedeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldCountWhatAListenerThrowsBack() throws Exception {
+    void shouldCountRedeliveriesAfterAListenerThrows() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Queue queue = session.createQueue("thrown");
@@ -197,7 +197,7 @@ class RedeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldWaitLongerEachTimeAndHoldUpNobodyElse() throws Exception {
+    void shouldBackOffWithoutBlockingOtherMessages() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("slow.orders");
@@ -271,7 +271,7 @@ class RedeliveryTest extends JmsTest {
     }
 
     @Test
-    void shouldShowBrowsersWhatWaitsForItsNextDelivery() throws Exception {
+    void shouldShowBrowsersMessagesAwaitingRedelivery() throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             Queue queue = session.createQueue("very.slow.browsed");

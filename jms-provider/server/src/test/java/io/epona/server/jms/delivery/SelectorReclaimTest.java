@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Reclaim moves messages while selective consumers and browsers are on their way through them. */
 class SelectorReclaimTest extends SmallSegmentsTest {
     @Test
-    void shouldFindMessagesWhereTheyAreNow() throws Exception {
+    void shouldFindRelocatedMessages() throws Exception {
         try (Connection connection = new EponaConnectionFactory(uri() + "?prefetchMessages=10").createConnection()) {
             connection.start();
             Session sending = connection.createSession(true, Session.SESSION_TRANSACTED);

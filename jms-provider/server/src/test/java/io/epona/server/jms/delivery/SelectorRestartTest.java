@@ -71,7 +71,7 @@ class SelectorRestartTest extends JmsTest {
     }
 
     @Test
-    void shouldGoOnBrowsingAfterTheLastMessageShown() throws Exception {
+    void shouldResumeBrowsingAfterTheLastMessageShown() throws Exception {
         try (Connection connection = new EponaConnectionFactory(uri() + "?prefetchMessages=10").createConnection()) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("browsed");

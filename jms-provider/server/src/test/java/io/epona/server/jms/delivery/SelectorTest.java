@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Message selectors of consumers and subscriptions. */
 @Tag("slow")
 class SelectorTest extends JmsTest {
-    /** Sends messages with numbers from one to another as property {@code n}. */
+    /** Sends one message per number in a range, as property {@code n}. */
     static void send(Session session, MessageProducer producer, int from, int to) throws JMSException {
         for (int n = from; n <= to; n++) {
             Message message = session.createMessage();
@@ -48,7 +48,7 @@ class SelectorTest extends JmsTest {
         return message.getIntProperty("n");
     }
 
-    /** The numbers of as many messages. */
+    /** Receives this many messages and returns their numbers. */
     static List<Integer> receive(MessageConsumer consumer, int count) throws JMSException {
         List<Integer> numbers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -58,7 +58,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldReceiveWhatIsSelectedAndLeaveTheRest() throws Exception {
+    void shouldReceiveSelectedMessagesAndLeaveTheRest() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("selected");
@@ -149,7 +149,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldGetWhatAPlainConsumerGivesBack() throws Exception {
+    void shouldGetMessagesRequeuedByAPlainConsumer() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("given-back");
@@ -169,7 +169,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldGiveBackWhatAClosedSelectiveConsumerHadPrefetched() throws Exception {
+    void shouldRequeueMessagesPrefetchedByAClosedSelectiveConsumer() throws Exception {
         try (Connection connection = connect()) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("prefetched");
@@ -219,7 +219,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldFindARareMatchAmongVeryMany() throws Exception {
+    void shouldFindARareMatchAmongMany() throws Exception {
         int count = 100_000;
         try (Connection connection = connect();
                 Session sending = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -240,7 +240,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldSelectWhenATopicIsPublishedTo() throws Exception {
+    void shouldSelectAtPublishTimeOnATopic() throws Exception {
         try (Connection connection = connect("topic-client")) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("news");
@@ -263,7 +263,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldBeginADurableSubscriptionAnewWithAnotherSelector() throws Exception {
+    void shouldRecreateADurableSubscriptionWithAnotherSelector() throws Exception {
         try (Connection connection = connect("changing-client")) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("news");
@@ -287,7 +287,7 @@ class SelectorTest extends JmsTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoSelector() throws Exception {
+    void shouldRejectAnInvalidSelector() throws Exception {
         try (Connection connection = connect("wrong-client")) {
             Session session = connection.createSession();
             Queue queue = session.createQueue("wrong");

@@ -57,7 +57,7 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
         admin.close();
     }
 
-    /** Sends the victim between the two survivors, and returns its id. */
+    /** Sends the message to be corrupted between two intact ones, and returns its id. */
     static String sendAll(JMSContext sender, jakarta.jms.Destination destination) throws JMSException {
         Message victim = sender.createTextMessage(VICTIM);
         sender.createProducer()
@@ -69,7 +69,7 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
 
     void damage(DiskDamage damage) throws IOException {
         for (int i = 0; i < 4; i++) {
-            // Pushes the victim out of the write buffers.
+            // Pushes that message out of the write buffers.
             context.createProducer().send(context.createQueue("other"), "-".repeat(20_000));
         }
         damage.apply(directory, VICTIM);
@@ -103,7 +103,7 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
         }
     }
 
-    /** The one message of the quarantine, once it is there. */
+    /** Waits for the only quarantined message and returns it. */
     Message awaitQuarantined() throws JMSException {
         awaitStatus("quarantined", 1);
         List<Message> all = browse(QUARANTINE, null);

@@ -17,7 +17,7 @@ public enum DiskDamage {
     BODY,
     /** The record's length is wrong, and yet within the segment. */
     LENGTH,
-    /** As {@link #BODY}, with a record checksum that fits: the message was damaged before it was written. */
+    /** Like {@link #BODY}, but with a valid record checksum: the message was corrupted before it was written. */
     MESSAGE;
 
     private static final String FIRST_SEGMENT = "journal/0000000000000000.epj";

@@ -125,7 +125,7 @@ class QuarantineTest extends DamagedJournalTest {
     }
 
     @Test
-    void shouldGoOnWithTheGroupOfADamagedMessage() throws Exception {
+    void shouldContinueTheGroupOfADamagedMessage() throws Exception {
         for (String body : List.of("before", VICTIM, "after")) {
             context.createProducer().setProperty("JMSXGroupID", "g").send(queue(), body);
         }
@@ -230,7 +230,7 @@ class QuarantineTest extends DamagedJournalTest {
         JMSConsumer consumer = context.createSharedDurableConsumer(topic, "s", "JMSPriority = 4");
         try (JMSContext sender = new EponaConnectionFactory(uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
             sendAll(sender, topic);
-            // Its answer comes when the sends before it are written.
+            // The response arrives once the preceding sends are written.
             sender.createBrowser(queue()).getEnumeration().hasMoreElements();
             damage(DiskDamage.BODY);
 

@@ -16,7 +16,7 @@ class ScrubTest extends DamagedJournalTest {
     }
 
     @Test
-    void shouldQuarantineWhatNobodyReadsAndReportItsProgress() throws Exception {
+    void shouldQuarantineUnreadCorruptMessagesAndReportProgress() throws Exception {
         sendAll(context, context.createQueue("q"));
         damage(DiskDamage.LENGTH);
 

@@ -48,7 +48,7 @@ class TransitDamageTest extends JmsTest {
         proxy.close();
     }
 
-    /** Damages each such body the first few times that it passes in a kind of frame. */
+    /** Corrupts each such body the first few times that it passes in a given frame type. */
     private void damage(int damagedTemplate, int times) {
         proxy.rule((isToBroker, template, frame) -> {
             String text = new String(frame.array(), StandardCharsets.ISO_8859_1);
@@ -88,7 +88,7 @@ class TransitDamageTest extends JmsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {JMSContext.AUTO_ACKNOWLEDGE, JMSContext.SESSION_TRANSACTED})
-    void shouldResendOnceAndInOrderWhatWasDamagedOnItsWayToTheBroker(int mode) throws Exception {
+    void shouldResendOnceAndInOrderAfterCorruptionInTransit(int mode) throws Exception {
         damage(SendDecoder.TEMPLATE_ID, 4);
 
         try (JMSContext context = proxied(mode)) {
@@ -143,7 +143,7 @@ class TransitDamageTest extends JmsTest {
     }
 
     @Test
-    void shouldDeliverOnceAndInOrderWhatWasDamagedOnItsWayToAConsumer() throws Exception {
+    void shouldRedeliverOnceAndInOrderAfterCorruptionInTransit() throws Exception {
         damage(DeliveryDecoder.TEMPLATE_ID, 2);
 
         try (JMSContext context = proxied(JMSContext.AUTO_ACKNOWLEDGE)) {
@@ -175,7 +175,7 @@ class TransitDamageTest extends JmsTest {
     }
 
     @Test
-    void shouldBrowseAgainWhatWasDamagedOnItsWayToABrowser() throws Exception {
+    void shouldBrowseAgainAfterCorruptionInTransit() throws Exception {
         damage(BrowsedDecoder.TEMPLATE_ID, 1);
 
         try (JMSContext context = proxied(JMSContext.AUTO_ACKNOWLEDGE)) {

@@ -120,7 +120,7 @@ abstract class BacklogScenario extends JmsTest {
         return message.getBody(String.class);
     }
 
-    /** Receives what there is, without committing it. */
+    /** Receives all available messages without committing. */
     static List<String> drain(MessageConsumer consumer) throws JMSException {
         List<String> texts = new ArrayList<>();
         for (Message message = consumer.receiveNoWait(); message != null; message = consumer.receiveNoWait()) {

@@ -40,7 +40,7 @@ class DeadLetterRoutesTest extends BacklogScenario {
         return new DeliveryPolicy(maxDeliveries, 0, 1, 0, 0, deadLetterQueue, "");
     }
 
-    /** How often a message is delivered that is always rolled back, up to {@link #UNLIMITED}. */
+    /** Number of deliveries of a message that is always rolled back, up to {@link #UNLIMITED}. */
     private int deliveriesOfPoison(Queue queue) throws JMSException {
         send(queue, "poison");
         int count = 0;
@@ -65,7 +65,7 @@ class DeadLetterRoutesTest extends BacklogScenario {
     }
 
     @Test
-    void shouldApplyAnExplicitDeliveryLimitInAQueueThatAnotherNames() throws Exception {
+    void shouldApplyAnExplicitDeliveryLimitInADeadLetterTarget() throws Exception {
         assertEquals(3, deliveriesOfPoison(namedAsExpiryQueue("work", "maxDeliveries=3")));
         assertEquals(3, deliveriesOfPoison(namedAsExpiryQueue("jobs.work")));
         assertEquals(10, deliveriesOfPoison(namedAsExpiryQueue("exact")));
@@ -96,7 +96,7 @@ class DeadLetterRoutesTest extends BacklogScenario {
 
     @ParameterizedTest
     @ValueSource(strings = {"late", "wait", "work"})
-    void shouldMoveExpiredMessagesOfAQueueThatAnotherNames(String expiryQueue) throws Exception {
+    void shouldMoveExpiredMessagesOfADeadLetterTarget(String expiryQueue) throws Exception {
         Queue work = namedAsExpiryQueue("work", "expiryQueue=" + expiryQueue);
         session.createProducer(work).send(message(session, "late"), DeliveryMode.PERSISTENT, 4, 1);
         session.commit();

@@ -52,7 +52,7 @@ class EvictionTest extends BacklogScenario {
     }
 
     @Test
-    void shouldNotCountDelayedMessagesUntilTheyAreDueAndThenTakeThemForTheNewest() throws Exception {
+    void shouldNotCountDelayedMessagesUntilDueAndThenTreatThemAsNewest() throws Exception {
         Queue prices = limited("maxMessages=2");
         send(prices, HOUR_MS, List.of("d1"));
         send(prices, "p1", "p2");

@@ -33,7 +33,7 @@ class LastValueRulesTest extends BacklogScenario {
         prices = queue("prices", "lastValueKey=key");
     }
 
-    /** A session that has received "a1", and has no consumer any more. */
+    /** A session that has received "a1" and closed its consumer. */
     private Session holdFirstValue() throws JMSException {
         Session holder = connection.createSession(Session.SESSION_TRANSACTED);
         send(prices, "a1");
@@ -106,7 +106,7 @@ class LastValueRulesTest extends BacklogScenario {
     }
 
     @Test
-    void shouldTakeADelayedValueForTheNewestOnceItIsDue() throws Exception {
+    void shouldTreatADelayedValueAsNewestOnceItIsDue() throws Exception {
         send(prices, HOUR_MS, List.of("a-delayed"));
         send(prices, "a1");
         assertEquals(List.of("a1"), browse("prices"));
@@ -119,7 +119,7 @@ class LastValueRulesTest extends BacklogScenario {
     }
 
     @Test
-    void shouldGoByDueTimesWhenAQueueGetsTheProperty() throws Exception {
+    void shouldUseDueTimesWhenAQueueGetsTheProperty() throws Exception {
         sendOvertaken(queue("plain"), "a-late", "a-early");
         awaitEquals(2, () -> browse("plain").size());
 

@@ -69,7 +69,7 @@ class WildcardLimitsTest extends BacklogScenario {
     }
 
     @Test
-    void shouldApplyANewLimitToWhatIsThere() throws Exception {
+    void shouldApplyANewLimitToExistingMessages() throws Exception {
         send(session.createTopic("shop.prices"), "p1", "p2");
 
         topic("shop.prices", "maxBytes=1", "atLimit=dropOldest");
@@ -118,7 +118,7 @@ class WildcardLimitsTest extends BacklogScenario {
     }
 
     @Test
-    void shouldRefuseForTheTopicsOwnBacklogOnlyAlsoAfterARestart() throws Exception {
+    void shouldRejectForTheTopicsOwnBacklogOnlyAlsoAfterARestart() throws Exception {
         Topic prices = topic("shop.prices", "maxMessages=2", "atLimit=refuse");
         send(orders, 0, numbered("o", 4, 3_000));
         send(prices, "p1");
@@ -164,7 +164,7 @@ class WildcardLimitsTest extends BacklogScenario {
     }
 
     @Test
-    void shouldNotRefuseForTheAgeOfAnotherTopicsMessages() throws Exception {
+    void shouldNotRejectForTheAgeOfAnotherTopicsMessages() throws Exception {
         Topic prices = topic("shop.prices", "maxAgeMs=1", "atLimit=refuse");
         long laterMs = nowMs() + 5;
         awaitEquals(true, () -> nowMs() > laterMs);

@@ -117,7 +117,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldGetWhatCameBeforeAndThenWhatComes() throws Exception {
+    void shouldDeliverHistoryAndThenLiveMessages() throws Exception {
         send(0, 10);
         restart();
         MessageConsumer consumer = session.createDurableConsumer(prices("?from=-2h"), "late");
@@ -138,7 +138,10 @@ class BeginningInThePastTest extends SmallSegmentsTest {
         assertEquals(range(0, 12), indexes(session.createConsumer(prices("?from=start"))), "copies do not come again");
     }
 
-    /** 1. Somebody sends all the time. 2. A subscription begins at the start. 3. The broker starts again meanwhile. */
+    /**
+     * 1. A producer sends continuously. 2. A subscription starts at the oldest message. 3. The broker restarts
+     * meanwhile.
+     */
     @Test
     void shouldMissNothingAndKeepTheOrderWhileOthersSend() throws Exception {
         AtomicInteger sent = new AtomicInteger();
@@ -183,7 +186,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldBeginAtATimeOrAMessage() throws Exception {
+    void shouldStartAtATimeOrAMessage() throws Exception {
         send(0, 5);
         Instant time = later();
         String id = send(5, 8);
@@ -198,7 +201,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldTakeThePointFromJndi() throws Exception {
+    void shouldTakeTheStartPositionFromJndi() throws Exception {
         send(0, 3);
         Hashtable<String, Object> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "io.epona.jms.jndi.EponaInitialContextFactory");
@@ -213,7 +216,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldSayAtOnceWhatCannotBe() throws Exception {
+    void shouldRejectAnInvalidStartPositionAtOnce() throws Exception {
         send(0, 1);
         refuses("time is not in the past: from=2999-01-01T00:00:00Z now=", "?from=2999-01-01T00:00:00Z");
         refuses("not a time: value=yesterday allowed=2026-12-19T10:00:00Z", "?from=yesterday");
@@ -228,7 +231,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldSayWhatIsGone() throws Exception {
+    void shouldReportMissingHistory() throws Exception {
         admin.setTopicProperties("prices", false, Map.of("retentionBytes", "300000"));
         Instant start = later();
         send(0, 1);
@@ -239,7 +242,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldGetWhatTheLogDropsMeanwhile() throws Exception {
+    void shouldDeliverMessagesThatTheLogDropsMeanwhile() throws Exception {
         send(0, MANY);
         MessageConsumer consumer = session.createConsumer(prices("?from=start"));
         assertEquals(0, consumer.receive(TIMEOUT_MS).getIntProperty("index"));
@@ -257,7 +260,7 @@ class BeginningInThePastTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldLeaveOutWhatIsNotPersistent() throws Exception {
+    void shouldSkipNonPersistentMessages() throws Exception {
         try (MessageProducer producer = session.createProducer(prices(""))) {
             producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
             producer.send(session.createMessage());

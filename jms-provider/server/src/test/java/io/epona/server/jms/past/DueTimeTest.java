@@ -86,7 +86,7 @@ class DueTimeTest extends HistoryFixture {
     }
 
     @Test
-    void shouldNotDeliverEarlyAfterASeekOrAStartInThePast() throws Exception {
+    void shouldNotDeliverEarlyAfterASeekOrAStartInHistory() throws Exception {
         Topic prices = session.createTopic("prices");
         Topic fromStart = session.createTopic("prices?from=start");
         admin.setTopicProperties("prices", true, RETAINED);

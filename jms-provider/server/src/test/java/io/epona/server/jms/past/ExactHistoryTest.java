@@ -62,7 +62,7 @@ class ExactHistoryTest extends HistoryFixture {
 
     @ParameterizedTest(name = "checkpoint={0}")
     @ValueSource(booleans = {false, true})
-    void shouldLeaveOutDeletedDestinationsAndCancelledMessagesAfterARestart(boolean hasCheckpoint) throws Exception {
+    void shouldSkipDeletedDestinationsAndCancelledMessagesAfterARestart(boolean hasCheckpoint) throws Exception {
         admin.setTopicProperties("prices", true, RETAINED);
         session.createSharedDurableConsumer(session.createTopic("#"), "all").close();
         send(prices, 0, 1);

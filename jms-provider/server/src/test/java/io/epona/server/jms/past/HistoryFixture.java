@@ -83,7 +83,7 @@ abstract class HistoryFixture extends SmallSegmentsTest {
         send(to, index, index + 1, (producer, message) -> producer.setDeliveryDelay(DAY_MS));
     }
 
-    /** Consumes all that is ready, and closes the consumer. */
+    /** Consumes all ready messages and closes the consumer. */
     List<Message> drain(MessageConsumer consumer) throws JMSException {
         List<Message> messages = new ArrayList<>();
         try (consumer) {
@@ -115,7 +115,7 @@ abstract class HistoryFixture extends SmallSegmentsTest {
         return IntStream.range(from, end).boxed().toList();
     }
 
-    /** A time after all that has arrived. */
+    /** A time later than every arrival so far. */
     static Instant later() {
         long before = nowMs();
         while (nowMs() <= before + 1) {

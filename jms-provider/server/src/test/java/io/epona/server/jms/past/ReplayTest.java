@@ -123,7 +123,7 @@ class ReplayTest extends SmallSegmentsTest {
         assertTrue(e.getMessage().contains(reason), e.getMessage());
     }
 
-    /** Waits until the time of day is a later one, and returns it. */
+    /** Waits until the wall clock advances, and returns the new time. */
     private static Instant later() {
         long before = nowMs();
         while (nowMs() <= before + 1) {
@@ -133,7 +133,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldBringBackWhatWasConsumedLongAgo() throws Exception {
+    void shouldReplayMessagesConsumedLongAgo() throws Exception {
         send(0, COUNT);
         List<Message> first = drain("orders");
         restart();
@@ -156,7 +156,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldTakeThoseOfATimeThatASelectorSelects() throws Exception {
+    void shouldFilterByTimeRangeAndSelector() throws Exception {
         send(0, 10);
         Instant from = later();
         send(10, 20);
@@ -174,7 +174,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldKeepMessagesOfATopicThatNobodyHasSubscribedTo() throws Exception {
+    void shouldRetainMessagesOfATopicWithoutSubscribers() throws Exception {
         admin.setTopicProperties("prices", true, Map.of("retentionMs", "3600000"));
         send(session.createTopic("prices"), 0, 10);
         send(session.createTopic("others"), 10, 20);
@@ -196,7 +196,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldReplayWhatTransactionsHaveSentOnceTheyAreCommitted() throws Exception {
+    void shouldReplayTransactedSendsOnceCommitted() throws Exception {
         try (Session other = connection.createSession(Session.SESSION_TRANSACTED);
                 MessageProducer producer = other.createProducer(other.createQueue("orders"))) {
             send(session.createQueue("orders"), 100, 200);
@@ -226,7 +226,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldEndWhereTheLogEndedWhenItBegan() throws Exception {
+    void shouldStopAtTheLogEndAsOfItsStart() throws Exception {
         send(0, COUNT);
 
         assertEquals(COUNT, replay(Replay.ofQueue("orders", start)));
@@ -237,7 +237,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldLeaveOutWhatNoLogHas() throws Exception {
+    void shouldSkipMessagesThatAreNotInTheLog() throws Exception {
         try (MessageProducer producer = session.createProducer(session.createQueue("orders"))) {
             producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
             producer.send(session.createMessage());
@@ -255,9 +255,12 @@ class ReplayTest extends SmallSegmentsTest {
         assertEquals(0, again.getJMSExpiration());
     }
 
-    /** 1. It is ended after its first request. 2. The broker starts again. 3. Another administrator goes on. */
+    /**
+     * 1. The replay is interrupted after its first request. 2. The broker restarts. 3. Another administrator resumes
+     * it.
+     */
     @Test
-    void shouldGoOnWhereItWasEnded() throws Exception {
+    void shouldResumeWhereItWasInterrupted() throws Exception {
         int count = 1_500;
         try (MessageProducer producer = session.createProducer(session.createQueue("orders"))) {
             for (int i = 0; i < count; i++) {
@@ -289,7 +292,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldSayAtOnceWhatCannotBe() throws Exception {
+    void shouldRejectAnInvalidReplayAtOnce() throws Exception {
         Instant future = Instant.ofEpochMilli(nowMs()).plusSeconds(3_600);
         refuses("time is not in the past: from=", Replay.ofQueue("orders", future));
         refuses("time is not in the past: to=", Replay.ofQueue("orders", start).until(future));
@@ -315,9 +318,12 @@ class ReplayTest extends SmallSegmentsTest {
         assertNull(session.createConsumer(session.createQueue("orders")).receiveNoWait());
     }
 
-    /** 1. A message stays in its queue. 2. Reclaim copies it, and drops what came with it. 3. Another one comes. */
+    /**
+     * 1. A message stays in its queue. 2. Compaction copies it, and drops the messages sent with it. 3. Another one
+     * arrives.
+     */
     @Test
-    void shouldLeaveOutCopiesAndSayWhatIsGone() throws Exception {
+    void shouldSkipCopiesAndReportMissingHistory() throws Exception {
         admin.setQueueProperties("orders", false, Map.of("retentionMs", "0"));
         send(0, 1);
         awaitDrops(session);
@@ -338,7 +344,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldKnowAReplayByItsNameUntilItsEndWasHeard() throws Exception {
+    void shouldRememberANamedReplayUntilItsEndIsAcknowledged() throws Exception {
         send(0, COUNT);
         long number = named("repair").begin().number();
         assertThrows(
@@ -358,7 +364,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldTakeNoOtherReplayForTheNamedOne() throws Exception {
+    void shouldNotMistakeAnotherReplayForTheNamedOne() throws Exception {
         Replay all = Replay.ofQueue("orders", start).into("again");
         named("repair").begin();
         named("").begin();

@@ -57,7 +57,7 @@ class RetentionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldKeepTheLogForATimeAndNoLongerThanThatIsWanted() throws Exception {
+    void shouldRetainTheLogForTheConfiguredTimeOnly() throws Exception {
         set("retentionMs", "3600000");
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -77,7 +77,7 @@ class RetentionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldKeepSoManyBytesOfTheLog() throws Exception {
+    void shouldRetainTheConfiguredNumberOfBytes() throws Exception {
         set("retentionBytes", Integer.toString(RETAINED_BYTES));
         try (Connection connection = connect()) {
             Session session = connection.createSession(Session.SESSION_TRANSACTED);

@@ -88,7 +88,7 @@ class SearchIndexTest extends SmallSegmentsTest {
         }
     }
 
-    /** The newest segment, and the file that will be the next, have none. */
+    /** The newest segment and the preallocated next one have no index. */
     private void awaitIndexes() throws IOException {
         long startNs = System.nanoTime();
         while (files(".epx").size() < files(".epj").size() - 2) {
@@ -107,7 +107,7 @@ class SearchIndexTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldFindWhatWaitsAndWhatIsGone() throws Exception {
+    void shouldFindQueuedAndConsumedMessages() throws Exception {
         admin.setQueueProperties(
                 "orders", true, Map.of("indexedProperties", "customer, region", "retentionMs", "3600000"));
         send();
@@ -146,7 +146,7 @@ class SearchIndexTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldGiveAConsumerWhatItSelectsOfOldAndNewMessages() throws Exception {
+    void shouldSelectAmongOldAndNewMessages() throws Exception {
         admin.setQueueProperties("orders", true, Map.of("indexedProperties", "customer"));
         send();
         awaitIndexes();
@@ -162,7 +162,7 @@ class SearchIndexTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldSelectAmongWhatReclaimHasCopied() throws Exception {
+    void shouldSelectAmongRelocatedMessages() throws Exception {
         admin.setQueueProperties("orders", true, Map.of("indexedProperties", "customer"));
         admin.createQueue("elsewhere");
         send();
@@ -179,7 +179,7 @@ class SearchIndexTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldFindWhatReclaimHasCopied() throws Exception {
+    void shouldFindRelocatedMessages() throws Exception {
         send();
         awaitReclaim(session);
         awaitDrops(session);
@@ -197,7 +197,7 @@ class SearchIndexTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoName() {
+    void shouldRejectAnInvalidName() {
         for (String names : List.of("order-id", "JMSType", "a,,b", "1st")) {
             JMSException e = assertThrows(
                     JMSException.class,

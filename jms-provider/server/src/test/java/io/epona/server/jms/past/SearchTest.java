@@ -86,7 +86,7 @@ class SearchTest extends SmallSegmentsTest {
                 .toList();
     }
 
-    /** Why it left its queues. */
+    /** The reasons why the message left its queues. */
     private List<String> reasons(String id) throws JMSException {
         return rows("messageTrace", id).stream()
                 .filter(row -> row.get("event").equals("left"))
@@ -101,7 +101,7 @@ class SearchTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldFindWhatWaitsAndWhatIsGone() throws Exception {
+    void shouldFindQueuedAndConsumedMessages() throws Exception {
         List<String> ids = send(3);
         receive(orders);
         session.commit();
@@ -133,7 +133,7 @@ class SearchTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldTellWhatIsStored() throws Exception {
+    void shouldReportWhatIsStored() throws Exception {
         List<String> ids = send(2);
         receive(orders);
         session.commit();
@@ -150,7 +150,7 @@ class SearchTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldFollowAMessage() throws Exception {
+    void shouldTraceAMessage() throws Exception {
         admin.setQueueProperties(
                 "orders", true, Map.of("maxDeliveries", "2", "deadLetterQueue", "dead", "retentionMs", "3600000"));
         String id = send(1).get(0);
@@ -184,7 +184,7 @@ class SearchTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldFollowAMessageOfALargeTransaction() throws Exception {
+    void shouldTraceAMessageOfALargeTransaction() throws Exception {
         List<String> ids = send(MANY);
         receive(orders);
         session.commit();
@@ -195,7 +195,7 @@ class SearchTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldTellWhoGotAMessage() throws Exception {
+    void shouldReportWhoReceivedAMessage() throws Exception {
         admin.setQueueProperties("quiet", true, Map.of("trace", "off"));
         String known;
         String unknown;
@@ -225,7 +225,7 @@ class SearchTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldTellWhyAMessageLeft() throws Exception {
+    void shouldReportWhyAMessageLeft() throws Exception {
         List<String> ids = send(2);
         admin.setQueueProperties("others", true, Map.of("trace", "on"));
         admin.purge("orders", "index = 0", MANY, count -> {});

@@ -72,7 +72,7 @@ class SeekTest extends HistoryFixture {
     }
 
     @Test
-    void shouldKeepOlderMessagesWhenItGoesBackwards() throws Exception {
+    void shouldKeepOlderMessagesWhenSeekingBackwards() throws Exception {
         send(prices, 0, 2);
         Instant point = later();
         send(prices, 2, 4, (producer, message) -> producer.setPriority(9));
@@ -84,7 +84,7 @@ class SeekTest extends HistoryFixture {
     }
 
     @Test
-    void shouldSkipOlderMessagesThatAreDueWhenItGoesForwards() throws Exception {
+    void shouldSkipOlderDueMessagesWhenSeekingForwards() throws Exception {
         send(prices, 0, 2);
         sendForTomorrow(prices, 2);
         Instant point = later();
@@ -98,7 +98,7 @@ class SeekTest extends HistoryFixture {
     }
 
     @Test
-    void shouldBringEachMessageBackOnceAndAnew() throws Exception {
+    void shouldRedeliverEachMessageOnceAndAsNew() throws Exception {
         int count = 2_500;
         send(prices, 0, count, (producer, message) -> {
             producer.setTimeToLive(DAY_MS);
@@ -121,7 +121,7 @@ class SeekTest extends HistoryFixture {
     }
 
     @Test
-    void shouldKeepTheLastValueAmongWhatComesAgain() throws Exception {
+    void shouldKeepTheLastValueAmongReplayedMessages() throws Exception {
         admin.setTopicProperties("prices", false, Map.of("lastValueKey", "symbol"));
         Preparation twoSymbols =
                 (producer, message) -> message.setIntProperty("symbol", message.getIntProperty("index") % 2);

@@ -36,7 +36,7 @@ class ConcurrentCloseTest extends JmsTest {
     private static final int ROUNDS = 25;
     private static final int[] PREFETCHES = {0, 1, 5, 1000};
     private static final int CUTS_PER_RESTART = 20;
-    /** Messages of a connection that was closed during an outage come back only after the broker's grace period. */
+    /** Messages of a connection that was closed during an outage are requeued only after the broker's grace period. */
     private static final long DRAIN_TIMEOUT_MS = 30_000;
 
     @Override

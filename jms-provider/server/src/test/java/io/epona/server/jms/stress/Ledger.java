@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the client has told the application about each message. Thread-safe. */
 final class Ledger {
-    /** Of a send or an acknowledgement. */
+    /** The outcome of a send or an acknowledgement. */
     enum Outcome {
         CONFIRMED,
         UNKNOWN,
@@ -24,7 +24,7 @@ final class Ledger {
     private final Set<Integer> possiblyConsumed = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> deliveries = new ConcurrentHashMap<>();
 
-    /** Keeps the circumstances of a delivery for the message of a failure. */
+    /** Records the details of a delivery for failure messages. */
     void onDelivered(int id, String description) {
         deliveries.merge(id, description, (earlier, later) -> earlier + " then " + later);
     }

@@ -61,7 +61,7 @@ class CheckedRetryTest extends XaTest {
     }
 
     @Test
-    void shouldBackOffWithDefaultSettingsThoughTheCheckerCreatedTheQueue() throws Exception {
+    void shouldBackOffWithDefaultSettingsEvenIfTheCheckerCreatedTheQueue() throws Exception {
         CheckedTransactions transactions = prepare(settings(), id -> {
             if (calls.incrementAndGet() == 1) {
                 throw new SQLException("database is away");
@@ -86,7 +86,7 @@ class CheckedRetryTest extends XaTest {
     }
 
     @Test
-    void shouldAskMoreOftenThanOtherQueuesRedeliverAndTakeNullForUnknown() throws Exception {
+    void shouldRetryBeyondTheDefaultDeliveryLimitAndTreatNullAsUnknown() throws Exception {
         retryAtOnce();
 
         awaitDelivery(prepare(settings(), id -> calls.incrementAndGet() < 15 ? null : Outcome.COMMITTED));
@@ -95,7 +95,7 @@ class CheckedRetryTest extends XaTest {
     }
 
     @Test
-    void shouldGoOnAskingIfThereIsNoDeadLetterQueueToGiveUpTo() throws Exception {
+    void shouldKeepCheckingIfThereIsNoDeadLetterQueue() throws Exception {
         retryAtOnce();
         admin.setQueueProperties("orders", true, Map.of("deadLetterQueue", ""));
 
@@ -105,7 +105,7 @@ class CheckedRetryTest extends XaTest {
     }
 
     @Test
-    void shouldAskAgainIfTheQuestionIsLost() throws Exception {
+    void shouldRetryALostCheck() throws Exception {
         prepare(settings(), null).close();
         try (Connection connection = connect()) {
             Session session = connection.createSession();
@@ -118,7 +118,7 @@ class CheckedRetryTest extends XaTest {
     }
 
     @Test
-    void shouldPostponeAQuestionWhileItsQueueIsPaused() throws Exception {
+    void shouldPostponeACheckWhileItsQueueIsPaused() throws Exception {
         admin.createQueue(QUESTIONS);
         admin.pauseQueue(QUESTIONS, Paused.SENDERS, "maintenance");
         prepare(settings(), null).close();

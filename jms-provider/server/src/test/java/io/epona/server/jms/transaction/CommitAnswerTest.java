@@ -43,7 +43,7 @@ class CommitAnswerTest extends JmsTest {
         proxy.close();
     }
 
-    /** Cuts the first frame of a kind behind some of its bytes, and says how long it was. */
+    /** Truncates the first frame of a type after some bytes, and reports its full length. */
     private static final class Cut implements FrameProxy.Rule {
         private final boolean isOfRequest;
         private final int length;
@@ -73,13 +73,13 @@ class CommitAnswerTest extends JmsTest {
     }
 
     @Test
-    void shouldCommitOnceWhereverTheAnswerIsCut() throws Exception {
+    void shouldCommitOnceWhereverTheResponseIsCut() throws Exception {
         commitAndCut(false, ANSWER_LENGTH);
     }
 
     @Test
     void shouldCommitOnceWhereverTheRequestIsCut() throws Exception {
-        // Longer than the frame is with one range of deliveries; beyond its end nothing is cut.
+        // Longer than the frame with one range of deliveries; nothing is cut beyond its end.
         commitAndCut(true, 64);
     }
 

@@ -100,7 +100,7 @@ class GoldenBranchesTest {
         }
     }
 
-    /** Writes the journal into the directory given and leaves there the part that is not empty. */
+    /** Generates the journal in the given directory and keeps its non-empty part. */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         try (EponaBroker broker =

@@ -64,7 +64,7 @@ class GoldenPendingTest {
         XaTest.send(session, queue, texts(queue).toArray(String[]::new));
     }
 
-    /** Writes the journal into the directory given and leaves there the part that is not empty. */
+    /** Generates the journal in the given directory and keeps its non-empty part. */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         try (EponaBroker broker = start(directory);
@@ -80,7 +80,7 @@ class GoldenPendingTest {
             resource.end(XID, XAResource.TMSUCCESS);
             resource.prepare(XID);
             send(session, "open");
-            // What is in progress is with the broker once something behind it has been answered.
+            // A response to a later request proves that the broker has the open transaction.
             XaTest.browse(session, "open");
         }
         GoldenSegment.keep(GOLDEN, directory);

@@ -74,7 +74,7 @@ class InterruptedCloseTest extends XaTest {
     }
 
     @Test
-    void shouldLeaveToOthersWhatASessionClosedDuringABranchHasNotShown() throws Exception {
+    void shouldReleasePrefetchedMessagesOfASessionClosedDuringABranch() throws Exception {
         try (XAConnection connection = connectXa()) {
             XASession session = connection.createXASession();
             send(session, "in", "1", "2", "3");

@@ -64,7 +64,7 @@ class LargeTransactionRandomTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldHaveWhatTheModelHas() throws Exception {
+    void shouldMatchTheModel() throws Exception {
         Connection subscriber = connect("subscriber");
         connections.add(subscriber);
         mover = subscriber.createSession(Session.SESSION_TRANSACTED);
@@ -160,7 +160,7 @@ class LargeTransactionRandomTest extends SmallSegmentsTest {
         }
     }
 
-    /** Moves the first messages of a queue to the end of one, with others sent beside, or does not after all. */
+    /** Moves the first messages of a queue to the end of a queue along with new sends, then commits or rolls back. */
     private void move(String from, String to, boolean isCommitted) throws JMSException {
         List<Integer> source = model.get(from);
         int count = Math.min(source.size(), random.nextInt(60));
@@ -242,7 +242,7 @@ class LargeTransactionRandomTest extends SmallSegmentsTest {
         check();
     }
 
-    /** What browsers show of queues. */
+    /** Checks the queues by browsing them. */
     private void check() throws JMSException {
         for (String queue : QUEUES) {
             List<Integer> actual = new ArrayList<>();

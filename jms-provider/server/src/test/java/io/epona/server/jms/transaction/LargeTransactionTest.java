@@ -70,7 +70,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
         return IntStream.range(from, to).mapToObj(i -> "message " + i).toList();
     }
 
-    /** All that is in a queue, consumed in another transaction. */
+    /** Consumes a whole queue in another transaction. */
     private List<String> consume(String queue) throws Exception {
         try (Connection other = connect();
                 Session consuming = other.createSession(Session.SESSION_TRANSACTED)) {
@@ -83,7 +83,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
         }
     }
 
-    /** Stops the broker, deletes its checkpoint, and starts it: it has to read the whole log. */
+    /** Restarts the broker without its checkpoint, so that it must read the whole log. */
     private void restartWithoutCheckpoint() throws Exception {
         stopBroker();
         deleteCheckpoint();
@@ -105,7 +105,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldGoToAConsumerThatWaits() throws Exception {
+    void shouldReachAWaitingConsumer() throws Exception {
         try (Connection other = connect();
                 Session waiting = other.createSession()) {
             MessageConsumer consumer = waiting.createConsumer(waiting.createQueue("a"));
@@ -129,7 +129,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldComeBehindWhatWasSentBeforeItsCommit() throws Exception {
+    void shouldFollowMessagesSentBeforeItsCommit() throws Exception {
         send("a", 10, 10 + COUNT);
         try (Connection other = connect();
                 Session plain = other.createSession()) {
@@ -145,7 +145,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldReachSubscriptionsInTheOrderOfSendingEachWithItsSelector() throws Exception {
+    void shouldReachSubscriptionsInSendOrderEachWithItsSelector() throws Exception {
         try (Connection other = connect("subscriber")) {
             Session subscribing = other.createSession();
             MessageConsumer durable = subscribing.createDurableConsumer(subscribing.createTopic("t.1"), "all");
@@ -207,7 +207,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldBeSentAgainByTheClientWhenTheBrokerIsStartedAgain() throws Exception {
+    void shouldBeResentByTheClientAfterABrokerRestart() throws Exception {
         send("a", 0, COUNT / 2);
         restartBroker();
         send("a", COUNT / 2, COUNT);
@@ -217,7 +217,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldBeRolledBackWhenItIsTooLargeForTheClientToSendAgain() throws Exception {
+    void shouldBeRolledBackWhenTooLargeForTheClientToResend() throws Exception {
         try (Connection other = new EponaConnectionFactory(uri() + "?transactionReplayBytes=1000").createConnection()) {
             session = other.createSession(Session.SESSION_TRANSACTED);
             send("a", 0, COUNT);
@@ -234,7 +234,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldOutliveReclaimBeforeAndAfterTheCommit() throws Exception {
+    void shouldSurviveCompactionBeforeAndAfterTheCommit() throws Exception {
         send("a", 0, COUNT / 2);
         try (Connection other = connect();
                 Session churning = other.createSession(Session.SESSION_TRANSACTED)) {
@@ -257,7 +257,7 @@ class LargeTransactionTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldGoTogetherWithWhatItConsumes() throws Exception {
+    void shouldCommitAtomicallyWithItsReceives() throws Exception {
         send("a", 0, COUNT);
         session.commit();
         MessageConsumer consumer = session.createConsumer(session.createQueue("a"));

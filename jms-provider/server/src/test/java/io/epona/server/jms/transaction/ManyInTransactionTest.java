@@ -85,7 +85,7 @@ class ManyInTransactionTest extends XaTest {
         return message;
     }
 
-    /** Cuts the connection in the middle of what a client says that it holds, as long as cuts are left. */
+    /** Cuts the connection in the middle of the client's list of unacknowledged deliveries, while cuts remain. */
     private FrameProxy.Rule cutWithinHeld() {
         AtomicInteger count = new AtomicInteger();
         return (isToBroker, template, frame) -> {

@@ -55,7 +55,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldShowWhatWasSentOnlyAfterCommit() throws Exception {
+    void shouldMakeSendsVisibleOnlyAfterCommit() throws Exception {
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
         send(session, "orders", "a", "b");
@@ -107,7 +107,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldAnswerReadOnlyWhereNothingWasDone() throws Exception {
+    void shouldVoteReadOnlyForAnEmptyBranch() throws Exception {
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
         resource.end(xid, XAResource.TMSUCCESS);
@@ -227,7 +227,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldRefuseWhatIsOutOfOrder() throws Exception {
+    void shouldRejectCallsOutOfOrder() throws Exception {
         Xid xid = newXid();
         assertCode(XAException.XAER_NOTA, () -> resource.start(xid, XAResource.TMJOIN));
         assertCode(XAException.XAER_NOTA, () -> resource.start(xid, XAResource.TMRESUME));
@@ -260,7 +260,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNotAllowed() throws Exception {
+    void shouldRejectIllegalCalls() throws Exception {
         assertCode(XAException.XAER_INVAL, () -> resource.start(newXid(), XAResource.TMSUCCESS));
         assertCode(XAException.XAER_INVAL, () -> resource.end(newXid(), XAResource.TMJOIN));
         assertCode(XAException.XAER_INVAL, () -> resource.start(null, XAResource.TMNOFLAGS));
@@ -272,7 +272,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldRollBackWhatEndedInFailure() throws Exception {
+    void shouldRollBackABranchEndedInFailure() throws Exception {
         send(session, "in", "1");
         MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
         Xid xid = newXid();
@@ -322,7 +322,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldRollBackWhenItsTimeIsOver() throws Exception {
+    void shouldRollBackOnTimeout() throws Exception {
         send(session, "in", "1");
         resource.setTransactionTimeout(1);
         Xid xid = newXid();
@@ -340,7 +340,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldRollBackAnAssociatedBranchWhenItsTimeIsOver() throws Exception {
+    void shouldRollBackAnAssociatedBranchOnTimeout() throws Exception {
         resource.setTransactionTimeout(1);
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
@@ -372,7 +372,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldRefuseToEndTransactionsItself() throws Exception {
+    void shouldRejectLocalCommitAndRollback() throws Exception {
         assertTrue(session.getTransacted());
         assertEquals(Session.SESSION_TRANSACTED, session.getAcknowledgeMode());
         assertThrows(TransactionInProgressException.class, session::commit);
@@ -411,7 +411,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldTellBrokersApart() throws Exception {
+    void shouldDistinguishBrokers() throws Exception {
         try (EponaBroker otherBroker = EponaBroker.builder().inMemory().port(0).start();
                 XAConnection otherConnection = new EponaXAConnectionFactory(otherBroker.uri()).createXAConnection()) {
             XASession other = otherConnection.createXASession();
@@ -428,7 +428,7 @@ class XaContractTest extends XaTest {
     }
 
     @Test
-    void shouldSayThatABrokerOutOfReachHasFailed() throws Exception {
+    void shouldReportAnUnreachableBrokerAsFailed() throws Exception {
         try (XAConnection impatient = connectXa("?resumeTimeoutMs=200&connectTimeoutMs=200")) {
             XASession lost = impatient.createXASession();
             Xid xid = newXid();

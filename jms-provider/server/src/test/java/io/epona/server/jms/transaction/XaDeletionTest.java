@@ -102,9 +102,9 @@ class XaDeletionTest extends XaTest {
         }
     }
 
-    /** Or else a crash in between would leave a part of it, and the branch as prepared. */
+    /** Otherwise a crash in between would leave part of the commit applied and the branch still prepared. */
     @Test
-    void shouldCommitInOneGroupThoughADestinationIsMadeAnew() throws Exception {
+    void shouldCommitInOneGroupEvenIfADestinationIsRecreated() throws Exception {
         try (XAConnection connection = connectXa()) {
             XASession session = connection.createXASession();
             Xid xid = sendTo(session, "a", "kept", "gone");

@@ -49,7 +49,7 @@ class XaEarlyEndTest extends XaTest {
         return connection.createXASession();
     }
 
-    /** One session takes a message, another one sends it on, and both leave the branch that is returned. */
+    /** One session receives a message, another forwards it, and both end the returned branch. */
     private static Xid pass(XASession taker, MessageConsumer consumer, XASession sender, String text) throws Exception {
         Xid xid = newXid();
         taker.getXAResource().start(xid, XAResource.TMNOFLAGS);
@@ -87,7 +87,7 @@ class XaEarlyEndTest extends XaTest {
     }
 
     @Test
-    void shouldCommitAlsoIfTheConnectionIsLostBeforeTheEndIsHeardOf() throws Exception {
+    void shouldCommitEvenIfTheConnectionIsLostBeforeTheEndIsConfirmed() throws Exception {
         XASession taker = open("");
         XASession sender = open("&connectionsPerSocket=1");
         MessageConsumer consumer = taker.createConsumer(taker.createQueue("in"));
@@ -105,7 +105,7 @@ class XaEarlyEndTest extends XaTest {
     }
 
     @Test
-    void shouldRollBackAtOnceWhatSessionsHaveJustLeft() throws Exception {
+    void shouldRollBackAtOnceABranchThatSessionsHaveJustEnded() throws Exception {
         XASession taker = open("&connectionsPerSocket=1");
         XASession sender = open("&connectionsPerSocket=1");
         send(open(""), "in", "a");
@@ -122,7 +122,7 @@ class XaEarlyEndTest extends XaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "&connectionsPerSocket=1"})
-    void shouldCompleteWhatClosedSessionsDid(String options) throws Exception {
+    void shouldCompleteTheWorkOfClosedSessions(String options) throws Exception {
         List<String> committed = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             XASession first = open(options);
@@ -146,14 +146,14 @@ class XaEarlyEndTest extends XaTest {
         }
 
         List<String> sent = browse(open(""), "out");
-        // Which session hands its part over first is open if they do not share a socket.
+        // The order in which sessions submit their work is undefined if they do not share a socket.
         Collections.sort(committed);
         Collections.sort(sent);
         assertEquals(committed, sent);
     }
 
     @Test
-    void shouldTellWhoeverCompletesABranchThatItsTimeWasOver() throws Exception {
+    void shouldReportTheTimeoutToWhoeverCompletesTheBranch() throws Exception {
         XASession session = open("");
         XAResource resource = session.getXAResource();
         resource.setTransactionTimeout(1);

@@ -62,7 +62,7 @@ class XaErrorCodesTest extends XaTest {
     }
 
     @Test
-    void shouldSayThatAConnectionWasLost() throws Exception {
+    void shouldReportALostConnection() throws Exception {
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
         XAConnection lost = new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=200&connectTimeoutMs=200")
@@ -80,7 +80,9 @@ class XaErrorCodesTest extends XaTest {
         lost.close();
     }
 
-    /** Asked while a session still works on it, so that it cannot be prepared before the broker has given up. */
+    /**
+     * Called while a session is still associated, so that the branch cannot be prepared before the broker abandons it.
+     */
     private int codeOncePreparedAfterLoss(Xid xid) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         int code;
@@ -92,7 +94,7 @@ class XaErrorCodesTest extends XaTest {
     }
 
     @Test
-    void shouldSayThatItsSessionWentOnWithoutIt() throws Exception {
+    void shouldReportThatItsSessionContinuedWithoutIt() throws Exception {
         Xid abandoned = newXid();
         Thread.currentThread().interrupt();
         assertCode(XAException.XAER_RMFAIL, () -> resource.start(abandoned, XAResource.TMNOFLAGS));

@@ -133,7 +133,7 @@ class XaLargeTransactionTest extends XaTest {
     }
 
     @Test
-    void shouldBeRolledBackWhenItsTimeIsOver() throws Exception {
+    void shouldBeRolledBackOnTimeout() throws Exception {
         Xid xid = newXid();
         try (XAConnection connection = connectXa()) {
             XASession session = connection.createXASession();
@@ -162,7 +162,7 @@ class XaLargeTransactionTest extends XaTest {
     }
 
     @Test
-    void shouldBeSentAgainIfTheClientCanAndElseBeRolledBack() throws Exception {
+    void shouldBeResentIfPossibleAndOtherwiseRolledBack() throws Exception {
         for (String options : List.of("", "?transactionReplayBytes=1000")) {
             Xid xid = newXid();
             try (XAConnection connection = connectXa(options)) {

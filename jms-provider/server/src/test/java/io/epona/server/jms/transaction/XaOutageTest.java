@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Branches of which a session, whose connection is lost and comes back, has a part. */
 @Tag("slow")
 class XaOutageTest extends XaTest {
-    /** Three of them are more than a session may send without a word from the broker. */
+    /** Three of them exceed the credit of a session. */
     private static final String LARGE = "x".repeat(900 * 1024);
 
     private FrameProxy proxy;
@@ -58,7 +58,7 @@ class XaOutageTest extends XaTest {
         proxy.close();
     }
 
-    /** Holds up the first credit that a broker grants on a connection made from now on. */
+    /** Holds back the first credit that the broker grants on any new connection. */
     private static final class HeldCredit implements FrameProxy.Rule {
         private final CountDownLatch held = new CountDownLatch(1);
         private final CountDownLatch released = new CountDownLatch(1);
@@ -83,7 +83,7 @@ class XaOutageTest extends XaTest {
         }
     }
 
-    /** Has the connection lost, and the session stop in the middle of what it says again on the next one. */
+    /** Drops the connection and stalls the session in the middle of its replay on the next one. */
     private HeldCredit stopInReplay(Work loss) throws Exception {
         HeldCredit credit = new HeldCredit();
         proxy.rule(credit);
@@ -96,7 +96,7 @@ class XaOutageTest extends XaTest {
         void run() throws Exception;
     }
 
-    /** Begins something, and lets the replay go on once that waits for an answer. */
+    /** Starts the work, and lets the replay continue once the work awaits a response. */
     private static void runInReplay(HeldCredit credit, Work work) throws Exception {
         FutureTask<Void> task = new FutureTask<>(() -> {
             work.run();
@@ -130,7 +130,7 @@ class XaOutageTest extends XaTest {
     }
 
     @Test
-    void shouldEndABranchThatIsBeingSaidAgain() throws Exception {
+    void shouldEndABranchDuringItsReplay() throws Exception {
         Xid xid = startLarge();
         HeldCredit credit = stopInReplay(proxy::cut);
 
@@ -142,7 +142,7 @@ class XaOutageTest extends XaTest {
     }
 
     @Test
-    void shouldRollBackABranchThatIsBeingSaidAgain() throws Exception {
+    void shouldRollBackABranchDuringItsReplay() throws Exception {
         Xid xid = newXid();
         try (XAConnection other = connectXa()) {
             XASession otherSession = other.createXASession();
@@ -161,7 +161,7 @@ class XaOutageTest extends XaTest {
         assertEquals(List.of("1"), drain("in", 1));
     }
 
-    /** Sends with a completion listener, and returns when all of those have been told. */
+    /** Sends with a completion listener, and returns when all completions have been reported. */
     private void sendAsync(List<String> texts) throws Exception {
         CountDownLatch sent = new CountDownLatch(texts.size());
         MessageProducer producer = session.createProducer(session.createQueue("out"));
@@ -199,7 +199,7 @@ class XaOutageTest extends XaTest {
     }
 
     @Test
-    void shouldSendBehindWhatIsBeingSaidAgain() throws Exception {
+    void shouldSendNewMessagesAfterReplayedOnes() throws Exception {
         Xid xid = startLarge();
         HeldCredit credit = stopInReplay(proxy::cut);
         sendAsync(List.of("a", "b"));
@@ -211,7 +211,7 @@ class XaOutageTest extends XaTest {
         assertEquals(List.of(LARGE, LARGE, LARGE, LARGE, "a", "b"), drain("out", 6));
     }
 
-    /** Does a part of a branch, and then fails for good. */
+    /** Does part of a branch's work, and then fails permanently. */
     private XAResource workAndFail(Xid xid, int startFlags) throws Exception {
         CountDownLatch failed = new CountDownLatch(1);
         XAConnection lost = new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=200&connectTimeoutMs=200")
@@ -256,7 +256,7 @@ class XaOutageTest extends XaTest {
     }
 
     @Test
-    void shouldRollBackByWayOfAnotherConnection() throws Exception {
+    void shouldRollBackThroughAnotherConnection() throws Exception {
         try (XAConnection other = connectXa()) {
             XASession otherSession = other.createXASession();
             send(otherSession, "in", "1");
@@ -273,7 +273,7 @@ class XaOutageTest extends XaTest {
         }
     }
 
-    /** Commits in one phase, and gives up before the answer comes. */
+    /** Commits in one phase, and times out before the response arrives. */
     private void commitUnheard(XAResource work, Xid xid) {
         CountDownLatch released = new CountDownLatch(1);
         proxy.rule((isToBroker, template, frame) -> {
@@ -288,7 +288,7 @@ class XaOutageTest extends XaTest {
     }
 
     @Test
-    void shouldSayThatWhatIsRolledBackHasBeenCommitted() throws Exception {
+    void shouldReportACommitWhenAskedToRollBackACommittedBranch() throws Exception {
         try (XAConnection impatient =
                 new EponaXAConnectionFactory(proxy.uri() + "?requestTimeoutMs=500").createXAConnection()) {
             XASession worker = impatient.createXASession();
@@ -310,7 +310,7 @@ class XaOutageTest extends XaTest {
     }
 
     @Test
-    void shouldNotJoinWhatNoSessionOfTheProcessHasPartIn() throws Exception {
+    void shouldNotJoinABranchUnknownToThisProcess() throws Exception {
         Xid xid = newXid();
         workAndFail(xid, XAResource.TMNOFLAGS);
         try (XAConnection other = connectXa()) {

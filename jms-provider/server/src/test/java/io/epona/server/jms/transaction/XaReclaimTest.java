@@ -95,7 +95,7 @@ class XaReclaimTest extends XaTest {
         assertEquals(List.of("2"), drain("in", 1));
     }
 
-    /** Waits until the broker has nothing more to write by itself. */
+    /** Waits until the broker has finished its background writes. */
     private void awaitStillness() throws IOException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         long sinceNs = System.nanoTime();
@@ -144,7 +144,7 @@ class XaReclaimTest extends XaTest {
     }
 
     @Test
-    void shouldComeToRestWithMoreOutcomesThanASegmentHolds() throws Exception {
+    void shouldBecomeIdleWithMoreOutcomesThanASegmentHolds() throws Exception {
         List<Xid> xids = prepare(MANY);
         commit(xids);
         drain("out", MANY);
@@ -157,7 +157,7 @@ class XaReclaimTest extends XaTest {
     }
 
     @Test
-    void shouldComeToRestWithMorePreparedBranchesThanASegmentHolds() throws Exception {
+    void shouldBecomeIdleWithMorePreparedBranchesThanASegmentHolds() throws Exception {
         List<Xid> xids = prepare(MANY);
 
         awaitStillness();

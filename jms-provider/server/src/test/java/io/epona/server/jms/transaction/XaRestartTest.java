@@ -147,7 +147,7 @@ class XaRestartTest extends XaTest {
     }
 
     @Test
-    void shouldKeepPreparedBranchesWhenTheLogIsReclaimed() throws Exception {
+    void shouldKeepPreparedBranchesAcrossCompaction() throws Exception {
         Xid xid;
         Xid outcome;
         try (XAConnection connection = connectXa("?prefetchMessages=1")) {
@@ -175,7 +175,7 @@ class XaRestartTest extends XaTest {
         assertEquals(List.of("b"), drain("other", 1));
     }
 
-    /** Sends and consumes so much that segments are dropped. */
+    /** Sends and consumes enough for segments to be dropped. */
     private void fillSegments(int count) throws Exception {
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {

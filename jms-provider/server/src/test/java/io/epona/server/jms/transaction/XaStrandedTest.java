@@ -59,7 +59,7 @@ class XaStrandedTest extends XaTest {
         });
     }
 
-    /** As a transaction manager does whose time is over. */
+    /** As a transaction manager does on timeout. */
     private void abort(Xid xid) {
         onAnotherThread(() -> {
                     resource.end(xid, XAResource.TMFAIL);
@@ -69,7 +69,7 @@ class XaStrandedTest extends XaTest {
     }
 
     @Test
-    void shouldNotGoOnWithoutATransaction() throws Exception {
+    void shouldNotContinueWithoutATransaction() throws Exception {
         send(session, "in", "1", "2");
         MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
         Xid xid = newXid();
@@ -91,7 +91,7 @@ class XaStrandedTest extends XaTest {
     }
 
     @Test
-    void shouldGoOnAfterACommitByAnotherThread() throws Exception {
+    void shouldContinueAfterACommitByAnotherThread() throws Exception {
         MessageConsumer consumer = session.createConsumer(session.createQueue("out"));
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);

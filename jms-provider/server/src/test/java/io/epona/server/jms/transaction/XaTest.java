@@ -70,7 +70,7 @@ public abstract class XaTest extends JmsTest {
         return xid;
     }
 
-    /** Receives messages, and no more than these. */
+    /** Receives the expected messages and checks that no more arrive. */
     public static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -81,7 +81,7 @@ public abstract class XaTest extends JmsTest {
         return texts;
     }
 
-    /** What a queue shows to a browser, in order. */
+    /** Browses a queue, in order. */
     public static List<String> browse(Session session, String queue) throws JMSException {
         List<String> texts = new ArrayList<>();
         var messages = session.createBrowser(session.createQueue(queue)).getEnumeration();
@@ -91,7 +91,7 @@ public abstract class XaTest extends JmsTest {
         return texts;
     }
 
-    /** All that can be received from a queue at once by a new consumer, which acknowledges it. */
+    /** Receives and acknowledges everything immediately available to a new consumer. */
     public List<String> drain(String queueName, int count) throws Exception {
         try (var connection = connect();
                 Session session = connection.createSession()) {

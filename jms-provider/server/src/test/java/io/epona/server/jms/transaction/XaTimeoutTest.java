@@ -19,7 +19,7 @@ class XaTimeoutTest extends XaTest {
     }
 
     @Test
-    void shouldTellThatOfTheBrokerUntilAnotherIsSet() throws Exception {
+    void shouldReturnTheBrokerDefaultUntilAnotherIsSet() throws Exception {
         try (XAConnection connection = connectXa()) {
             XAResource resource = connection.createXASession().getXAResource();
             assertEquals(7, resource.getTransactionTimeout());
@@ -31,7 +31,7 @@ class XaTimeoutTest extends XaTest {
     }
 
     @Test
-    void shouldTellItWhileTheSessionWorksOnABranch() throws Exception {
+    void shouldReturnTheTimeoutDuringABranch() throws Exception {
         try (XAConnection connection = connectXa()) {
             XAResource resource = connection.createXASession().getXAResource();
             Xid xid = newXid();
@@ -43,7 +43,7 @@ class XaTimeoutTest extends XaTest {
     }
 
     @Test
-    void shouldNotTellItOnceClosed() throws Exception {
+    void shouldNotReturnTheTimeoutOnceClosed() throws Exception {
         XAConnection connection = connectXa();
         XAResource resource = connection.createXASession().getXAResource();
         connection.close();
