@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node does before it takes part, among others of which a test says how they are. */
+/** A node's admission checks before it joins, with the state of its peers scripted by the test. */
 class AdmissionTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private List<ClusterMember> members;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes in this process that agree by Aeron, without brokers. */
+/** Raft replication between three in-process Aeron nodes, without brokers. */
 @Tag("slow")
 class AeronAgreementTest {
     private static final int NODES = 3;

@@ -15,9 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 
 /**
- * A program that measures how quickly three nodes agree that have no brokers: what is left to a cluster of Epona at best.
- * Arguments: an empty directory, how many messages of 1 KiB are proposed before the first is agreed, and the seconds of the
- * measurement, before which it does the same for as long.
+ * Benchmarks replication between three nodes without brokers, which is the upper bound for an Epona cluster. Arguments:
+ * an empty directory, the number of 1 KiB messages proposed before the first is committed, and the seconds to measure,
+ * after a warm-up of the same length.
  */
 final class AgreementFigures implements AutoCloseable {
     private static final int NODES = 3;

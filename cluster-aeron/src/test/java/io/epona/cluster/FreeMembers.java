@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Finds rows of ports for nodes, below the range from which the system gives other nodes their source ports. */
+/** Finds consecutive free ports for nodes, below the ephemeral range from which other nodes get their source ports. */
 final class FreeMembers {
     private FreeMembers() {}
 

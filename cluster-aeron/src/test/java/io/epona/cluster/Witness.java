@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.DirectBuffer;
 
-/** A node that writes down what it hears of the agreement. */
+/** A node that records the consensus events that it receives. */
 class Witness implements Agreement.Member {
     /** The committed batches, each identified by its first number, with their end positions in the log. */
     final List<Heard> heard = new CopyOnWriteArrayList<>();

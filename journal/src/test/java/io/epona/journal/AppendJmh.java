@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One thread appends records of 256 bytes at level OS, as fast as the operating system takes them. With {@code -prof gc}
- * it tells what appending allocates.
+ * One thread appends 256-byte records at level OS, as fast as the operating system accepts them. {@code -prof gc} shows
+ * what appending allocates.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)

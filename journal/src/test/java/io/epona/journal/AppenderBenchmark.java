@@ -5,11 +5,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Many appenders at once, as a broker has them: one thread stands for the transport and serves all connections, each of
- * which has up to a window of records under way; it hands them through a ring to the owner of the journal, which appends
- * what has gathered, flushes, and goes on. What has become durable is confirmed by the transport's thread. A
- * segment that the log has left is dropped as soon as it is full, so that from the third on segments are recycled, unless
- * none may be kept.
+ * Benchmarks many concurrent appenders, as in a broker. One thread stands for the transport and serves all connections,
+ * each with up to a window of records in flight. It passes them through a ring buffer to the journal's owner, which
+ * appends each batch and flushes. The transport thread confirms durable records. A segment is dropped as soon as it is
+ * full, so segments are recycled from the third on, unless none may be kept.
  */
 final class AppenderBenchmark {
     private static final int RING_LENGTH = 1 << 15;

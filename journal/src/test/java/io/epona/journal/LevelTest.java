@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.journal.segment.SegmentReserve;
 import org.junit.jupiter.api.Test;
 
-/** What is synced when flushes ask for different levels. */
+/** What is fsynced when flushes request different durability levels. */
 class LevelTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 

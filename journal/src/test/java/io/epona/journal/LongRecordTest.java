@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A record that no segment of the usual length holds, and segments whose usual length was another one before. */
+/** A record that is larger than a segment, and segments written with a different segment size. */
 class LongRecordTest {
     private static final int SEGMENT_LENGTH = TestJournal.SEGMENT_LENGTH;
 

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A small store on a journal's public API, as the broker is a big one: ids with the place of their latest value, relocation
- * of what still counts in the oldest segment, and checkpoints that are written while it changes. A value is known by its
- * version, from which all of its bytes follow.
+ * A small store on the journal's public API, modelled on the broker: it maps ids to the position of their latest value,
+ * relocates live records out of the oldest segment, and writes checkpoints while it changes. A value's version
+ * determines all of its bytes.
  */
 final class ModelStore implements RecoveryHandler {
     static final int PUT = 1;

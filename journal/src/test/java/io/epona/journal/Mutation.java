@@ -15,8 +15,9 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * Changes a small journal, and a checkpoint, as some bytes say, puts all checksums right again, so that what is wrong gets
- * past them, and recovers it. That may hand over anything or refuse, but not go wrong in any other way.
+ * Mutates a small journal and a checkpoint as the input bytes direct, repairs all checksums so that they do not catch
+ * the damage, and runs recovery. Recovery may return any records or reject the journal, but must not fail in any other
+ * way.
  */
 final class Mutation {
     private static final int CHANGE_LENGTH = 4;

@@ -4,8 +4,8 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Recovers journals and checkpoints that say anything under checksums that match. The build tries what was found worth
- * keeping below src/test/resources; {@code mvn -Pfuzz} looks for more, led by what it sees of the code.
+ * Recovers journals and checkpoints with arbitrary content and valid checksums. The build runs the saved corpus under
+ * src/test/resources; {@code mvn -Pfuzz} runs coverage-guided fuzzing.
  */
 @Tag("slow")
 class MutationFuzzTest {

@@ -4,7 +4,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** As {@link MutationFuzzTest}, led by chance: quick, and on any JVM. */
+/** As {@link MutationFuzzTest}, with random inputs: fast, and on any JVM. */
 @Tag("slow")
 class MutationTest {
     private static final int TRIES = 2_000;

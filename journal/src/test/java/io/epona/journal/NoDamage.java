@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-/** Wants to hear of no damage, and of nothing else. */
+/** A journal visitor that fails on any damage and ignores everything else. */
 final class NoDamage implements JournalVisitor {
     @Override
     public void onRecord(RecordView view) {

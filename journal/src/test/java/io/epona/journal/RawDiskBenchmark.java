@@ -8,7 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** What the disk does by itself: the limits that the journal is measured against. */
+/** Measures the raw disk: the limits against which the journal is compared. */
 final class RawDiskBenchmark {
     private static final int MIB = 1024 * 1024;
     private static final int FILE_LENGTH = 64 * MIB;

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An owner who asks others before anything of a batch may reach the disk. */
+/** A journal owner that replicates a batch before any of it may reach the disk. */
 @Tag("slow")
 class SealedBatchTest {
     private static final int SEEDS = 50;

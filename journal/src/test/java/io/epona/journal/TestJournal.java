@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.MutableDirectBuffer;
 
-/** An open journal with what it recovered, what was appended to it, and what its listener heard. */
+/** An open journal, with the records recovered and appended and the events that its listener received. */
 public final class TestJournal implements AutoCloseable, DurabilityListener {
     public static final int SEGMENT_LENGTH = 64 * 1024;
 

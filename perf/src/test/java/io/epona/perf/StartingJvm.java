@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM that starts another process, prints its id, and goes on: to see what is left of that once the JVM is told to end. */
+/**
+ * A JVM that starts a child process, prints its id, and keeps running, to test that the child stops when the JVM does.
+ */
 public final class StartingJvm implements AutoCloseable {
     private static final long TIMEOUT_S = 60;
 

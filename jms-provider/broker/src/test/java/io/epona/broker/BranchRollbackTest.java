@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What a rollback gives back, before the disk knows of it and afterwards. */
+/** What an XA rollback requeues, before and after it is durable. */
 class BranchRollbackTest {
     /** With this source of randomness the disk syncs only on the test's request. */
     private static final class Never extends Random {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Works on branches of distributed transactions, one after the other, and asks for what a transaction manager would ask for.
- * What is undecided when the application ends stays with the ledger.
+ * A client script that works on successive XA branches and sends a transaction manager's requests. Branches that are
+ * undecided when the application stops remain in the ledger.
  */
 final class BranchScript implements Script {
     private static final int MAX_SENT = 15;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What any version of the effect records wrote, from version 6 on, must be readable for ever.
- * {@link #main} wrote these. They are never written again: a new version adds files of its own.
+ * Effect records of every version from 6 on must stay readable. {@link #main} wrote these files. They are never
+ * rewritten: a new version adds its own.
  */
 class GoldenEffectsTest {
     private static final String PRODUCERS = "effects-v6-producers.epj";

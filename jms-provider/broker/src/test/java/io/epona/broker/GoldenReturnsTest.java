@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As {@link GoldenEffectsTest}: what version 6 says of messages that came back must be readable for ever. */
+/** As {@link GoldenEffectsTest}, for the version 6 records of requeued messages. */
 class GoldenReturnsTest {
     private static final String GOLDEN = "effects-v6-returns.epj";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages that wait at the broker for a destination that is full. */
+/** Sends that block at the broker because their destination is full. */
 class HeldSendWireTest {
     private EponaBroker broker;
     private WireClient client;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that resumes a consumer and says in several frames what it holds. */
+/** A client that resumes a consumer and lists its unacknowledged messages in several frames. */
 class HeldWireTest {
     private static final long CONNECTION = 4711;
     private static final int COUNT = 6;

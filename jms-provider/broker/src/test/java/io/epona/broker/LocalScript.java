@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Works either with transactions of the session or with a confirmation for each message. */
+/** A client script that uses either local transactions or a confirmation for each message. */
 final class LocalScript implements Script {
     private static final int MAX_UNCONFIRMED = 5;
     private static final int MAX_TRANSACTED = 20;

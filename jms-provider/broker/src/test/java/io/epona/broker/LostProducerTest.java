@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How long the core knows what a client had sent that never came back, by a clock of the test's. */
+/** How long the core remembers the sends of a client that never reconnects, on a test clock. */
 class LostProducerTest {
     private static final long RETENTION_MS = TimeUnit.HOURS.toMillis(1);
     private static final long PATIENCE_MS = TimeUnit.MINUTES.toMillis(2);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever a socket brings, its sender gets a reason and is closed, and a well-behaved client notices nothing. */
+/** A client that sends malformed input gets an error and is disconnected, and well-behaved clients are unaffected. */
 @Tag("slow")
 class MalformedInputTest {
     @TempDir

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What clients know of their messages, without a broker: whether each was sent, who has it, and whether it was consumed.
- * Every delivery is checked against it.
+ * The clients' view of their messages, independent of the broker: whether each was sent, who has it, and whether it was
+ * consumed. Every delivery is checked against it.
  */
 final class MessageLedger {
     private final Map<String, Message> messages = new LinkedHashMap<>();

@@ -15,7 +15,7 @@ import io.epona.protocol.wire.ReplayMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
 
-/** Encodes what administrators ask for, of the destinations that unruly clients use. */
+/** Encodes random administrative requests for the destinations that fuzzing clients use. */
 final class OddAdministration {
     private static final String[] KEYS = {
         "maxDeliveries", "redeliveryDelayMs", "redeliveryBackoff", "deadLetterQueue", "expiryQueue", "nonsense"

@@ -32,7 +32,7 @@ import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 
-/** Encodes the frames of a client that has been welcomed: each well formed, in an order that makes little sense. */
+/** Encodes random frames of a client after the handshake: each well formed, but in an arbitrary order. */
 final class OddFrames {
     /** Number of sessions that a client opens at the start. */
     private static final int SESSIONS = 2;

@@ -10,7 +10,7 @@ import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesEncoder;
 import org.agrona.concurrent.SystemEpochClock;
 
-/** Encodes messages, few of which are quite as they should be. */
+/** Encodes random messages, most of them slightly invalid. */
 final class OddMessages {
     private static final int SOON_MS = 40;
 

@@ -2,7 +2,7 @@ package io.epona.broker;
 
 import java.util.Random;
 
-/** Values for the fields of frames: mostly such as a client sends, now and then ones that no client should. */
+/** Random values for frame fields: mostly valid, occasionally invalid. */
 final class OddValues {
     private static final long[] EXTREMES = {
         -1,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A broker that serves everybody, and on which addresses that needs a word. */
+/** A broker without authentication, and the listen addresses on which that must be explicitly allowed. */
 class OpenBrokerTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})

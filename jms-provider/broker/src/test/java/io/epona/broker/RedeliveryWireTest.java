@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of messages whose client is gone without a word. */
+/** Redelivery of messages whose client disappeared without closing. */
 class RedeliveryWireTest {
     private static final long SENDER = 1;
     private static final long RECEIVER = 2;

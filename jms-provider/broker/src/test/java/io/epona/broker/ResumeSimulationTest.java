@@ -13,8 +13,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * The core on one thread, with a clock and a disk of the test's: clients come, work, lose their connection and return, the
- * broker crashes in between, and after every step what they know must fit together. A seed decides all of it.
+ * Single-threaded simulation of the core with a test clock and disk. Clients connect, work, disconnect and resume, and
+ * the broker crashes in between. After every step the clients' views must be consistent. A seed determines the whole
+ * run.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} as many as fit.
  */

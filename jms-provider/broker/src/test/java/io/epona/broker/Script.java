@@ -3,7 +3,7 @@ package io.epona.broker;
 import io.epona.broker.MessageLedger.Copy;
 import java.io.IOException;
 
-/** What a {@link SimulatedSession} does, step by step. */
+/** The steps that a {@link SimulatedSession} performs. */
 interface Script {
     /** Performs one application action. */
     void step() throws IOException;

@@ -16,7 +16,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** The core with a clock, an event loop and a disk that do what the simulation says. */
+/** The core with a simulated clock, event loop and disk. */
 final class SimulatedBroker implements BrokerLoop {
     static final int GRACE_MS = 100;
 

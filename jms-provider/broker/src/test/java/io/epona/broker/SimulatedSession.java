@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A session of a scripted client, with one consumer that has the same number: what it may send, and what it has received.
- * It keeps to the rules of the protocol, also when it comes back; what it does its script says.
+ * A scripted client's session, with one consumer of the same number. It tracks its send credit and its deliveries, and
+ * follows the protocol, also when resuming. Its script decides what it does.
  */
 final class SimulatedSession {
     private static final int MAX_CREDIT = 8;

@@ -12,7 +12,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who keeps others waiting, by a clock of the test's. */
+/** Detection of slow consumers that block others, on a test clock. */
 class SlowConsumerTest {
     private static final int HEARTBEAT_MS = 31_000;
 

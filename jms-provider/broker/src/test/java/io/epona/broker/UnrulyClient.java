@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.util.Random;
 
 /**
- * A client that says anything, mostly in well-formed frames: it repeats itself, passes over answers, ends in the middle of a
- * frame, and comes back to a connection that it has left or that is another's. Led by a seed, but for what it is answered.
+ * A protocol fuzzer that sends mostly well-formed frames: it repeats requests, ignores responses, stops in the middle
+ * of a frame, and resumes closed connections or those of other clients. Deterministic by seed, except for the broker's
+ * responses.
  */
 final class UnrulyClient implements AutoCloseable {
     private static final int CONNECTIONS = 4;

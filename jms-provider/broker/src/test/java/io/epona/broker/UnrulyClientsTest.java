@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whatever clients say, and in whatever order, the broker goes on, starts again from what it has stored, and serves the one
- * that keeps to the rules.
+ * Whatever clients send, in any order, the broker keeps running, recovers from its journal, and serves a well-behaved
+ * client.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} as many as fit.
  */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a broker with users answers, frame by frame, to those who have not proved who they are. */
+/** How a broker with users responds, frame by frame, to unauthenticated clients. */
 class WireAuthenticationTest {
     private static final long CONNECTION = 4711;
 

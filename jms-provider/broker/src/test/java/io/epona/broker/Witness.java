@@ -9,7 +9,7 @@ import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.io.IOException;
 
-/** A client that keeps to the rules beside others that do not: whatever it sends it gets, once and in order. */
+/** A well-behaved client that runs beside misbehaving ones. It must receive all that it sends, once and in order. */
 final class Witness implements AutoCloseable {
     private static final String QUEUE = "witness";
     private static final int CREDIT = 1_000;

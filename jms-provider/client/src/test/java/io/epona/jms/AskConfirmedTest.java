@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a client asks the broker to confirm its acknowledgements. */
+/** When a client requests confirmation of its acknowledgements. */
 class AskConfirmedTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final int ASK_FRAMES = 64;

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a browser asks, and what selectors are sent. */
+/** The requests of a browser, and the selectors that are sent. */
 class BrowseTest {
     private static final EponaQueue ORDERS = new EponaQueue("orders");
 

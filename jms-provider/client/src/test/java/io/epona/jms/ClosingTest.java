@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a listener can do while something waits for it to close or to stop, and what ends for all others. */
+/** What a listener may do while a close or stop waits for it, and what is closed for all other threads. */
 @Tag("slow")
 class ClosingTest {
     private static final Queue ORDERS = new EponaQueue("orders");

@@ -31,7 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How long a close waits for a broker that says nothing, or is gone, and what it tells then. */
+/** How long a close waits for an unresponsive or stopped broker, and what it reports. */
 @ExpectsBackgroundFailure("wait timed out:")
 class ClosingWithoutAnswerTest {
     private static final Queue ORDERS = new EponaQueue("orders");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What an application can learn and do while its connection is being resumed. */
+/** What an application can observe and do while its connection is being resumed. */
 class DuringOutageTest {
     private final FakeBroker broker = new FakeBroker();
     private Connection connection;

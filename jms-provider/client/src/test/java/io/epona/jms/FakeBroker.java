@@ -42,8 +42,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A broker that does what the test says: it notes every frame as a line of text, and answers as a broker does unless it was
- * told not to answer a kind of frame. It takes one connection at a time.
+ * A scripted broker. It records every frame as a line of text and responds as a broker would, unless the test
+ * suppresses the response to a kind of frame. It accepts one connection at a time.
  */
 public final class FakeBroker implements AutoCloseable {
     /** The broker's state for a session that is being opened. */

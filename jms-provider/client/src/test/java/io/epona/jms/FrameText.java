@@ -26,7 +26,7 @@ import io.epona.protocol.wire.UnsubscribeDecoder;
 import java.util.StringJoiner;
 import org.agrona.DirectBuffer;
 
-/** Says in one line what a client's frame says, without what is random or numbered over all tests. */
+/** Renders a client's frame as one line, without random values or counters shared between tests. */
 final class FrameText {
     private static final int BODY = Protocol.HEADER_LENGTH;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How a connection comes to be. */
+/** Establishing a connection. */
 @Tag("slow")
 class HandshakeTest {
     private final FakeBroker broker = new FakeBroker();

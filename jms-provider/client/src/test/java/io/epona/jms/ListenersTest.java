@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whose turn it is among the listeners of a session, and what is said of each. */
+/** The scheduling of a session's listeners, and what is reported for each. */
 class ListenersTest {
     private final FakeBroker broker = new FakeBroker();
     private final List<String> received = new CopyOnWriteArrayList<>();

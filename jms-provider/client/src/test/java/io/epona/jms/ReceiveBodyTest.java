@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a message whose body is not what the application has asked for. */
+/** What happens to a message whose body is not of the requested type. */
 class ReceiveBodyTest {
     private static final Queue ORDERS = new EponaQueue("orders");
 

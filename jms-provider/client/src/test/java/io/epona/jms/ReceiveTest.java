@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a consumer shows to the application, and when it acknowledges. */
+/** What a consumer delivers to the application, and when it acknowledges. */
 class ReceiveTest {
     private static final Queue ORDERS = new EponaQueue("orders");
 

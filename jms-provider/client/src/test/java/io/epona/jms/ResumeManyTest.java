@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A consumer that holds so much when the socket is lost that one frame is not enough to say it. */
+/** Resuming a consumer whose unacknowledged messages do not fit in one frame. */
 class ResumeManyTest {
     private static final int SHOWN = 5_000;
     private static final int COUNT = 8_500;

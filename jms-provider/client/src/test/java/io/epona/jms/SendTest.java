@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a send waits for, and what it tells. */
+/** What a send waits for, and what it reports. */
 class SendTest {
     private final FakeBroker broker = new FakeBroker();
     private final List<String> outcomes = new CopyOnWriteArrayList<>();

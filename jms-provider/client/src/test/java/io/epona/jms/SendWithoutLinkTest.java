@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Asynchronous sends while the connection is lost: they return as long as there is room, and leave with the next link. */
+/** Asynchronous sends during an outage return while there is buffer space, and are transmitted after the reconnect. */
 class SendWithoutLinkTest {
     private final FakeBroker broker = new FakeBroker();
     private final List<String> outcomes = new CopyOnWriteArrayList<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a client says of its temporary destinations, and when. */
+/** The frames that a client sends for its temporary destinations, and when. */
 class TemporaryDestinationTest {
     private final FakeBroker broker = new FakeBroker();
     private Connection connection;

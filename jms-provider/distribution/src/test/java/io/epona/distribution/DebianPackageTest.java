@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Installs the package, uses the service as systemd starts it, upgrades and purges. All of that is done to a layer above
- * this machine's files, which vanishes with the processes in it.
+ * Installs the package, uses the service as systemd starts it, upgrades and purges. All of this happens in an overlay
+ * on this machine's files, which disappears with the processes in it.
  */
 class DebianPackageTest {
     private static final String SCRIPT = "src/test/deb/install.sh";

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keeps packages such that one can find one's way: few files, and few classes that reach each other. A class counts with those that
- * are nested in it.
+ * Limits the size of packages and of dependency cycles between classes. A class counts together with its nested
+ * classes.
  */
 class KnotTest {
     private static final int FILE_LIMIT = 40;

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes without a past, in processes of their own: they get what others have, and harm nobody before. */
+/** Nodes with empty data directories, in separate processes: they resync from the others and do no harm before that. */
 class ClusterJoinSystemTest {
     private static final int TIMEOUT_MS = 60_000;
 

@@ -20,9 +20,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Cuts single clients off, for less and for more than their messages are kept for them, while others consume from the same
- * queue; now and then the broker is killed in between. {@code -Depona.seed=…} repeats the moments, as far as a machine does
- * the same thing twice.
+ * Disconnects single clients for less and for more than the grace period, while others consume from the same queue, and
+ * occasionally kills the broker. {@code -Depona.seed=…} repeats the timing, as far as the machine is deterministic.
  */
 class CutOffSystemTest {
     private static final int CUTS = Integer.getInteger("epona.cuts", 20);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a broker at random moments while clients send and receive, starts it again, and holds the ledger against what
- * the clients were promised. {@code -Depona.seed=…} repeats the moments, as far as a machine does the same thing twice.
+ * Kills and restarts a broker at random moments while clients send and receive, and checks the ledger against the
+ * delivery guarantees. {@code -Depona.seed=…} repeats the timing, as far as the machine is deterministic.
  */
 class KillSystemTest {
     private static final int ROUNDS = Integer.getInteger("epona.killRounds", 10);

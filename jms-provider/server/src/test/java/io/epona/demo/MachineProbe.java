@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.HdrHistogram.Histogram;
 
-/** What disk and loopback can do by themselves, in nanoseconds. */
+/** Measures raw disk and loopback latencies, in nanoseconds. */
 final class MachineProbe {
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final int FILE_LENGTH = 16 * 1024 * 1024;

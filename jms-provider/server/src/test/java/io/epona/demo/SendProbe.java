@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
-/** What a client measures of persistent sends, after as long a warm-up. */
+/** Measures persistent sends at the client, after a warm-up of the same length. */
 final class SendProbe {
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final int WINDOW = 256;

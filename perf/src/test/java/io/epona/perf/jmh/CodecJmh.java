@@ -22,8 +22,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What a client does with the bytes of a message: encodes it to send it, decodes it when it comes, reads a property. With
- * {@code -prof gc} it tells how many bytes of objects that takes.
+ * Benchmarks the client's message codec: encoding, decoding, and reading a property. {@code -prof gc} shows the
+ * allocation.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

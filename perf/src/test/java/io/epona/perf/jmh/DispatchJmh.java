@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What an index does for a message: it comes, is handed to a consumer, and is acknowledged. With {@code -prof gc} it tells
- * that this allocates next to nothing.
+ * Benchmarks the index work for one message: enqueue, delivery and acknowledgement. {@code -prof gc} shows that this
+ * allocates almost nothing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -22,8 +22,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Parsing selectors, as a broker does for every consumer, and evaluating them, as it does for every message; and encoding
- * the message, as a client does. With {@code -prof gc} it tells that evaluating allocates nothing.
+ * Benchmarks parsing selectors (once per consumer), evaluating them (once per message), and encoding the message.
+ * {@code -prof gc} shows that evaluation allocates nothing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Consumers that are cut off for longer than the broker waits for them, under the ledger. */
+/** Consumers that are disconnected for longer than the broker's grace period, with verification. */
 @Tag("slow")
 class CutterTest {
     private static final int GRACE_MS = 200;

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A provider that does what it must not is found out, by a whole run. */
+/** A complete run detects a provider that violates the delivery guarantees. */
 @Tag("slow")
 class PlantedFaultTest extends BrokerTest {
     private static final int VICTIM = 20;

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * A Jakarta Messaging provider under test. What the specification leaves to its administrator is here; the tests use
- * {@code jakarta.jms} for everything else.
+ * A Jakarta Messaging provider under test. This interface covers what the specification leaves to the administrator;
+ * the tests use {@code jakarta.jms} for everything else.
  *
- * <p>One instance, made with the constructor that has no parameters, serves all tests of a JVM. {@link #start} comes first
- * and {@link #close} last; what is between them may be called by any thread.
+ * <p>One instance, created with the no-argument constructor, serves all tests of a JVM. {@link #start} is called first
+ * and {@link #close} last; any thread may call the other methods in between.
  */
 public interface Provider extends AutoCloseable {
     /** Starts a broker that keeps what it stores below the directory, which exists and is empty. */

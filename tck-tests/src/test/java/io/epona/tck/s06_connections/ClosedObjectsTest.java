@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Sections 6.1.8, 6.2.15, 7.1 and 8.8, closed objects: each method of each refuses to work, but for {@code close}, which does
- * nothing. What is closed, closes what was made from it.
+ * Sections 6.1.8, 6.2.15, 7.1 and 8.8, closed objects: every method throws, except {@code close}, which does nothing.
+ * Closing an object closes the objects created from it.
  */
 class ClosedObjectsTest extends ConformanceTest {
     private Queue queue;

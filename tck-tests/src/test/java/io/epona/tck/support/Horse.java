@@ -6,7 +6,7 @@ import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 
-/** The message that selectors are tried on. */
+/** The sample message against which selectors are evaluated. */
 public final class Horse {
     private Horse() {}
 

@@ -3,7 +3,7 @@ package io.epona.testing.driver;
 import java.util.Map;
 import java.util.Set;
 
-/** What administrators do. Each call returns when the work is complete. */
+/** Administrative operations on the broker under test. Each call returns when the work is complete. */
 public interface AdminDriver {
     Result create(Address destination);
 

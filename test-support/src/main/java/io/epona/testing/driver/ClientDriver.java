@@ -3,7 +3,7 @@ package io.epona.testing.driver;
 import java.util.List;
 import java.util.Set;
 
-/** What applications do. Each call returns when the broker has answered. */
+/** Client operations on the broker under test. Each call returns when the broker has responded. */
 public interface ClientDriver {
     /** Sends outside of a transaction, without waiting between the messages; one result for each. */
     List<Result> send(SessionId session, List<Message> messages);
@@ -46,16 +46,19 @@ public interface ClientDriver {
     /** Adds credit that lasts until it is used. */
     void grant(int consumer, int credit);
 
-    /** What consumers have got since the last call, in the order in which it was sent. */
+    /** The deliveries since the last call, in the order in which the broker sent them. */
     List<Delivery> takeDeliveries();
 
     /** Returns a delivery that the application has not seen, perhaps because it had expired at the client. */
     void giveBack(Delivery delivery, boolean isExpired);
 
-    /** The messages of these deliveries are gone, and nothing more will be said about them. */
+    /** Forgets deliveries whose messages no longer exist. */
     void forget(List<Delivery> deliveries);
 
-    /** Moves deliveries of one consumer to a new, closed one in another session of the client; what they are called there. */
+    /**
+     * Moves deliveries of one consumer to a new, closed one in another session of the client, and returns their new
+     * tags.
+     */
     List<Delivery> load(List<Delivery> deliveries, SessionId session, int consumer);
 
     List<Delivery> browse(Address queue, Selector selector);

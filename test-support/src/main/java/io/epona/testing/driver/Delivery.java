@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * A message as a consumer or browser got it.
+ * A message as delivered to a consumer or browser.
  *
  * @param consumer 0 for a browser
- * @param tag identifies the delivery to the driver; of a browsed message, its rank in the order of arrival
+ * @param tag identifies the delivery to the driver; for a browsed message, its rank in the order of arrival
  * @param count 1 for the first delivery
- * @param properties all of them, as text
+ * @param properties all properties, as text
  */
 public record Delivery(
         int consumer,

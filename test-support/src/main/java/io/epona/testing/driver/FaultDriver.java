@@ -2,7 +2,7 @@ package io.epona.testing.driver;
 
 import java.util.Set;
 
-/** The world around the broker: its process, clock, disk and network. After a lost connection no consumer has credit. */
+/** Controls the broker's process, clock, disk and network. After a lost connection no consumer has credit. */
 public interface FaultDriver {
     /** The next operation begins; whatever the driver chooses during it depends on this seed. */
     void beginOperation(long seed);
@@ -18,19 +18,21 @@ public interface FaultDriver {
     /** Restarts the broker. All clients resume, except those that are replaced by new ones. */
     void restart(Restart how, Set<Integer> lostClients);
 
-    /** Has the broker crash at some point of the next call, which then resumes and repeats its requests. */
+    /** Makes the broker crash at some point of the next call, which then resumes and repeats its requests. */
     void armCrash();
 
-    /** Whether the broker has crashed since {@link #armCrash}. It will not any more. */
+    /** Whether the broker has crashed since {@link #armCrash}. Disarms the crash. */
     boolean disarmCrash();
 
     /** A client loses its socket and resumes in time. */
     void dropSocket(int client);
 
-    /** A client vanishes or is disconnected by an administrator, the broker gives it up, and another one starts. */
+    /**
+     * A client vanishes or is disconnected by an administrator, the broker discards its state, and a new client starts.
+     */
     void loseClient(int client);
 
-    /** Leaves the broker's disk without free space, or frees it; whether the broker takes it for full. */
+    /** Fills or frees the broker's disk, and returns whether the broker considers it full. */
     boolean setDiskFull(boolean isFull);
 
     /** Fails unless the log shrinks to the documented bound. Nothing is queued or retained any more. */

@@ -1,6 +1,9 @@
 package io.epona.testing.driver;
 
-/** What a run may use. Each seed enables a random subset, so that no feature is drowned out by the others (swarm testing). */
+/**
+ * A broker feature that a run may use. Each seed enables a random subset, so that no feature is drowned out by the
+ * others (swarm testing).
+ */
 public enum Feature {
     NON_PERSISTENT,
     PRIORITIES,
@@ -10,7 +13,7 @@ public enum Feature {
     EXPIRY,
     TRANSACTIONS,
     XA,
-    /** Branches about which the broker asks. */
+    /** Checked transactions: XA branches about which the broker sends inquiries. */
     CHECKED_TRANSACTIONS,
     TOPICS,
     WILDCARDS,
@@ -27,7 +30,7 @@ public enum Feature {
     AGE_LIMITS,
     LAST_VALUES,
     PAUSES,
-    /** Retention, replay, seek, search, and subscriptions that start in the past. */
+    /** Retention, replay, seek, search, and subscriptions that start from history. */
     HISTORY,
     SCHEDULES,
     /** Purge, move and reschedule. */
@@ -51,7 +54,7 @@ public enum Feature {
     /** Lost sockets, damage in transit, and clients that vanish. */
     CLIENT_FAILURES,
     FULL_DISK,
-    /** Two nodes, of which the follower takes over at each restart. */
+    /** Two nodes, with a failover to the follower at each restart. */
     REPLICATION,
     /** The test sets the broker's clock, and need not wait for timeouts. */
     VIRTUAL_TIME,

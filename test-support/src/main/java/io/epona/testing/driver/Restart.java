@@ -1,6 +1,6 @@
 package io.epona.testing.driver;
 
-/** How a broker ends before it is started again. */
+/** How a broker stops before it is restarted. */
 public enum Restart {
     GRACEFUL,
     KILL,

@@ -1,10 +1,10 @@
 package io.epona.testing.driver;
 
 /**
- * What the broker answered.
+ * The broker's response to a request.
  *
- * @param count how many messages the request affected, where it says so
- * @param error why it was rejected; null if it was accepted
+ * @param count the number of messages affected, if the broker reports it
+ * @param error the reason for a rejection; null if the request was accepted
  */
 public record Result(long count, String error) {
     public static final Result ACCEPTED = new Result(0, null);

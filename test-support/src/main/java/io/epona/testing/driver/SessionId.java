@@ -2,7 +2,7 @@ package io.epona.testing.driver;
 
 /** One of a client's sessions. Each client has one of each mode. */
 public record SessionId(int client, Mode mode) {
-    /** There are so many clients. */
+    /** The number of clients. */
     public static final int CLIENTS = 4;
 
     /** How a session settles its work. */

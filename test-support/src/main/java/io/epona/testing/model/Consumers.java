@@ -82,7 +82,7 @@ public final class Consumers {
         return !canOpen(spec) && topology.find(spec.destination()) == null && topology.isUsable(spec.destination());
     }
 
-    /** A durable subscription with other terms is replaced. */
+    /** A durable subscription with different settings is replaced. */
     Receiver open(ConsumerSpec spec, Sender sender) {
         topology.create(spec.destination());
         Source source = existingSource(spec);
@@ -156,7 +156,9 @@ public final class Consumers {
         }
     }
 
-    /** Closes the consumer of a client that the broker has given up. Only the first message was seen for sure. */
+    /**
+     * Closes the consumer of a client whose state the broker has discarded. Only the first message was certainly seen.
+     */
     void giveUp(Receiver consumer) {
         close(consumer, consumer.held());
         Lifecycle.Return reason = Lifecycle.Return.SEEN;

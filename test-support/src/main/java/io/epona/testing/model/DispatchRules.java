@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Which consumer may get which message, and which it must get. Where the manual leaves the choice to the broker, any will do. An
- * instance is valid while nothing happens to the model except deliveries.
+ * Decides which consumer may receive which message, and which it must receive. Where the manual leaves the choice to
+ * the broker, any choice is accepted. An instance is valid while the model changes only by deliveries.
  */
 final class DispatchRules {
     private final Topology topology;

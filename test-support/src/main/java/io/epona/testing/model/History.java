@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Replay, seek, and subscriptions that start in the past. */
+/** Models replay, seek, and subscriptions that start from history. */
 public final class History {
     private final Topology topology;
 
@@ -76,7 +76,7 @@ public final class History {
 
     /**
      * @param toMs 0 for until now
-     * @return how many messages come again
+     * @return the number of replayed messages
      */
     public int replay(Address source, Address target, Selector selector, long fromMs, long toMs) {
         List<Arrival> replayed = since(source, fromMs).stream()
@@ -100,7 +100,7 @@ public final class History {
      * Moves a subscription to a point in its topic's history.
      *
      * @param fromMs as in {@link ConsumerSpec}
-     * @param limit only so many of the newest messages come again: from the start, a broker has no more than it has retained
+     * @param limit replay at most this many of the newest messages, since a broker has only what it has retained
      */
     public void seek(Source subscription, long fromMs, long limit) {
         if (fromMs == ConsumerSpec.NOW) {

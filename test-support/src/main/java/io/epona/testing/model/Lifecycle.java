@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** How a message comes back, becomes due, and leaves its queue without being consumed. */
+/** Models requeueing, delayed delivery, and the ways in which a message leaves its queue without being consumed. */
 final class Lifecycle {
     private final Topology topology;
     /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
@@ -21,7 +21,7 @@ final class Lifecycle {
         this.topology = topology;
     }
 
-    /** Why a delivered message comes back. */
+    /** Why a delivered message is requeued. */
     enum Return {
         UNSEEN,
         SEEN,
@@ -87,7 +87,7 @@ final class Lifecycle {
         }
         if (queue != null) {
             Arrival moved = new Arrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
-            // A subscription that is not durable may mark its messages of the past only as it delivers them.
+            // A non-durable subscription may mark messages from history only as it delivers them.
             moved.isMarkOptional = copy.arrival.isMarkOptional || moved.isReplayed && !copy.source.isDurable();
             topology.unordered.addAll(topology.publish(moved, null));
         }

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The settings that hold for one destination.
+ * The effective settings of one destination.
  *
- * @param own its properties, which count most
+ * @param own the destination's properties, which take precedence
  * @param pattern the settings of the configuration's pattern, which matches every name
  */
 record Policy(Address address, Map<String, String> own, Map<String, String> pattern) {

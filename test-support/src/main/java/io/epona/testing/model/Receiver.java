@@ -5,7 +5,7 @@ import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A consumer. One that is closed stays until its session has settled what it holds. */
+/** A consumer in the model. A closed one remains until its session has settled its unacknowledged messages. */
 public final class Receiver {
     final ConsumerSpec spec;
     /** In the order of delivery. */

@@ -1,4 +1,4 @@
 package io.epona.testing.model;
 
-/** A client, and which of its successive connections. */
+/** Identifies a client and one of its successive connections. */
 record Sender(int client, long connection) {}

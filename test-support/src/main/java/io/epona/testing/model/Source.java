@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What consumers take from: a queue or a subscription. */
+/** A queue or subscription in the model, from which consumers receive. */
 public final class Source {
     final Address address;
     /** The consumer that created the subscription; null for a queue. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Browsing, and what administrators do to the messages of a queue. */
+/** Models browsing, and the purging, moving and rescheduling of a queue's messages. */
 public final class Sweeps {
     private final Topology topology;
 

@@ -167,9 +167,9 @@ public final class Topology {
     }
 
     /**
-     * Whether the destination keeps new messages out.
+     * Whether the destination rejects or blocks new messages.
      *
-     * @param consumed where the same transaction consumes: it makes room there, so no limit stops it
+     * @param consumed where the same transaction consumes: it frees capacity there, so no limit applies
      */
     boolean isClosed(Address address, Set<Source> consumed) {
         Policy policy = policy(address);

@@ -2,7 +2,7 @@ package io.epona.testing.model;
 
 import java.util.function.Supplier;
 
-/** The broker has not done what the model predicts. */
+/** Thrown when the broker's behaviour differs from the model's prediction. */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What administrators do to destinations, messages and schedules. */
+/** Scenario steps that administer destinations, messages and schedules. */
 final class AdminSteps {
     private static final int MAX_SCHEDULES = 3;
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What consumers and browsers do. */
+/** Scenario steps of consumers and browsers. */
 final class ConsumerSteps {
     private static final int MAX_CONSUMERS = 10;
     private static final List<Integer> FAN_OUTS = List.of(30, 300, 300, 700, 5_000);

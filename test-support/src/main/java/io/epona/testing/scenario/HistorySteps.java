@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Reads the past. Without retention the broker may report a gap, but what it delivers must be exact. */
+/**
+ * Scenario steps that read history. Without retention the broker may report a gap, but what it delivers must be exact.
+ */
 final class HistorySteps {
     /** So that replays of replays do not grow without bound. */
     private static final int MAX_HISTORY = 300;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What a run can do, how often, and with which features. */
+/** The kinds of operations, with their frequencies and the features that they require. */
 enum OperationKind {
     SEND(30, ProducerSteps::send),
     SEND_BLOCKED(2, ProducerSteps::sendBlocked, Feature.VIRTUAL_TIME),

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** What producers do. */
+/** Scenario steps of producers. */
 final class ProducerSteps {
     /** Takes the traffic that makes the journal move on. */
     static final Address CHURN_QUEUE = Address.queue("churn");
@@ -40,7 +40,7 @@ final class ProducerSteps {
         List<Message> messages = new ArrayList<>();
         while (messages.size() < count && run.messages.hasRoomFor(fanOut)) {
             Message message = run.messages.next(run.random, destination, fanOut, run.faults.nowMs());
-            // Nobody hears that a non-persistent message is rejected.
+            // The producer is not notified when a non-persistent message is rejected.
             boolean isCertain = run.topology.isUsable(destination) && !run.topology.mayReject(destination);
             messages.add(isCertain ? message : message.asPersistent());
         }

@@ -160,7 +160,7 @@ final class Run {
         return result;
     }
 
-    /** Whether the broker crashed during the last call, whose answer may therefore be that to a repetition. */
+    /** Whether the broker crashed during the last call, so that the response may be to a repeated request. */
     boolean hasCrashed() {
         return hasCrashed;
     }
@@ -212,7 +212,7 @@ final class Run {
         if (hasCrashed) {
             hasCrashed = false;
             settle(false);
-            // The clients forget what the first restart may have ended, which the broker would refuse after the second.
+            // The clients forget what the first restart may have ended, which the broker would reject after the second.
             onRestart(Set.of());
             if (needsSecondRestart) {
                 // Nobody knows whether what is volatile came before or after the crash.
@@ -227,7 +227,7 @@ final class Run {
         clients.forget(model.restart(lostClients));
     }
 
-    /** A real broker may answer before it has evicted or caught up. */
+    /** A real broker may respond before it has evicted or caught up. */
     private void checkDestinations() {
         long deadlineNs = System.nanoTime() + (has(Feature.VIRTUAL_TIME) ? 0 : CATCH_UP_NS);
         while (true) {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** What one seed stands for: features and names. */
+/** The features and names that one seed selects (swarm testing). */
 final class Swarm {
     private static final int MAX_NAME_LENGTH = 1024;
 

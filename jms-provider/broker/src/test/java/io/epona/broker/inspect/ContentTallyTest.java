@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Logs that reclaim has cut: what a queue is may come late, and what a removal names may be gone. */
+/** Compacted logs, in which a queue's definition may come late and a removal may name a message that is gone. */
 class ContentTallyTest {
     private static final long ORDERS = 1;
     private static final long BILLS = 2;

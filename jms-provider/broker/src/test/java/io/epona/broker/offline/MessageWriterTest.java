@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What makes no message, and how that is said. */
+/** Invalid message input, and the errors that it produces. */
 class MessageWriterTest {
     private static Map<String, Object> fields(String name, Object value) {
         Map<String, Object> fields = new HashMap<>();

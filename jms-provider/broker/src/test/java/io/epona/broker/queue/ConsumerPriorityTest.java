@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Consumers with priorities, and queues that one consumer has for itself. */
+/** Consumer priorities and exclusive consumers. */
 class ConsumerPriorityTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
     private long lastNumber;

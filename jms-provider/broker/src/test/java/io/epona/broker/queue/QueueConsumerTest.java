@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** What can be told of a consumer. */
+/** The state that a consumer reports. */
 class QueueConsumerTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
     private final QueueConsumer consumer = new QueueConsumer(queue, new DeliveryTarget() {

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What recovery does to a queue: messages come in any order, are said again, and go. */
+/** Recovery of a queue: messages are restored in any order, rewritten, and removed. */
 class RestoredQueueTest {
     private static final int PRIORITY = 4;
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
-/** Consumers that want some messages only. */
+/** Consumers with selectors. */
 class SelectiveQueueTest {
     private static final long ALL_DURABLE = Long.MAX_VALUE;
     private static final int PRIORITY = 4;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Which starts of a log its records justify, in each effects version. */
+/** Which log start positions the records justify, in each effects version. */
 class LogStartCheckTest {
     private static final int BASE = 65_536;
 

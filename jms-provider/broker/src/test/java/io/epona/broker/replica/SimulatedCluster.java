@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Two nodes around a replicated log that is a list. The leader's journal and the follower are the real ones. The follower applies
- * what was committed when it is about to take over, which is the same to it as doing so all along.
+ * Two nodes around a replicated log that is a list. The leader's journal and the follower are the real ones. The
+ * follower applies the committed entries just before a failover, which is equivalent to applying them continuously.
  */
 public final class SimulatedCluster implements Agreement {
     private static final int MARKS_PER_SEGMENT = 16;

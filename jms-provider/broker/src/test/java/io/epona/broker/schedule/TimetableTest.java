@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages of schedules, by a clock of the test's. */
+/** Scheduled messages, on a test clock. */
 class TimetableTest {
     @TempDir
     Path directory;

@@ -10,7 +10,7 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a selector finds, its fingerprints find. */
+/** Fingerprints match every message that the selector matches. */
 class FingerprintsTest {
     private static final List<Object> VALUES = List.of(
             0,

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is no selector, where it goes wrong, and what no selector may do to the broker. */
+/** Invalid selectors, their error positions, and the limits that protect the broker from selectors. */
 class SelectorSyntaxTest {
     private final SampleMessage message = new SampleMessage().with("a", 1).with("b", "text");
 

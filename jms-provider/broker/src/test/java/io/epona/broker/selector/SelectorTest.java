@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What selectors say of one message: T, F or, for unknown, U. */
+/** Evaluates selectors against one message: T, F or, for unknown, U. */
 class SelectorTest {
     private final SampleMessage message = new SampleMessage()
             .with("age", 17)

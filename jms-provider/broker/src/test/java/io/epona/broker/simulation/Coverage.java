@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What the runs have put on the wire, to find what the generator leaves out. */
+/** Records what the runs have sent on the wire, to find gaps in the generator. */
 final class Coverage {
     /** The template ids of frames in both directions. */
     final Set<Integer> templates = new TreeSet<>();

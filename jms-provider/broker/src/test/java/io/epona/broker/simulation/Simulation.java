@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A simulated broker with its clients, and the faults that befall them. Clients hide a crash as the real one does. */
+/** A simulated broker with its clients and injected faults. The clients hide a crash as the real client does. */
 final class Simulation implements FaultDriver {
     /** Enough loop time for work that the broker defers by a few milliseconds. */
     private static final long SETTLE_MS = 25;

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What administrators do, as frames. */
+/** Performs the model's administrative operations as wire frames. */
 final class WireAdmin implements AdminDriver {
     private static final Set<String> OF_QUEUES = Set.of("delayedMessages", "browsableQueue");
     private static final int TOP_PRIORITY = 9;

@@ -26,7 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What applications do, as frames. */
+/** Performs the model's client operations as wire frames. */
 final class WireClients implements ClientDriver {
     private static final long CREDIT_BYTES = 1 << 30;
     private static final int TOP_PRIORITY = 9;

@@ -12,7 +12,7 @@ import io.epona.protocol.Durability;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What one client's effects need says nothing of those of the next one, whatever happened in between. */
+/** The requirements of one client's effects never carry over to those of the next, whatever happened in between. */
 class EffectTermsTest {
     private final EffectWriter effects = new EffectWriter(Durability.FSYNC);
 

@@ -7,7 +7,7 @@ import jakarta.jms.JMSException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Text that was cut in the middle of a character, as by a limit of so many chars, is text all the same. */
+/** Text that was truncated in the middle of a surrogate pair is still accepted as text. */
 class HalfPairTest {
     private static final String HIGH = "a\uD83D";
     private static final String SWAPPED = "\uDC0E\uD83D b";

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who runs the event loop of clients: its own thread, or one that asks one thing after the other. */
+/** Which thread runs the client event loop: its own, or an application thread that makes one request after another. */
 class ClientLoopTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long LONG_NS = TIMEOUT.toNanos();

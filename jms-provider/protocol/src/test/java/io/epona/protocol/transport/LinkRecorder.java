@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** One end of a link that keeps what it hears. */
+/** One end of a link that records what it receives. */
 final class LinkRecorder implements FrameListener {
     private static final int TIMEOUT_S = 10;
 

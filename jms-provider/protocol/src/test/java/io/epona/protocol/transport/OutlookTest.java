@@ -22,7 +22,7 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Frames that come together are seen before they are handed over, each once and in order. */
+/** Frames that arrive together are previewed before they are dispatched, each once and in order. */
 class OutlookTest implements FrameListener, Outlook {
     private static final int TIMEOUT_S = 10;
     private static final int FRAME_COUNT = 500;

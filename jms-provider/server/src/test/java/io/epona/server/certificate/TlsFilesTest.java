@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates and keys in the forms in which people have them, and what is wrong with others. */
+/** Certificates and keys in the common formats, and the errors for invalid ones. */
 @Tag("slow")
 class TlsFilesTest {
     private static final String KEY = "-----BEGIN PRIVATE KEY-----";

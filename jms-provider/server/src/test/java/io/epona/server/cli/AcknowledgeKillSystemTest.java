@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What clients have acknowledged without having asked for a confirmation, when the broker is killed: it comes again to
- * nobody, and what they have not seen is not lost.
+ * Kills the broker after clients have acknowledged without requesting confirmation: those messages are not redelivered,
+ * and undelivered ones are not lost.
  */
 class AcknowledgeKillSystemTest {
     private static final int SESSIONS = 4;

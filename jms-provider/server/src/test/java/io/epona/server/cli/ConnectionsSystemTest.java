@@ -10,7 +10,7 @@ import jakarta.jms.JMSContext;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Looks after connections by commands. */
+/** Manages connections from the command line. */
 class ConnectionsSystemTest {
     @Test
     void shouldListConnectionsAndConsumersAndCloseOne() throws Exception {

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Very many messages that wait for their times in a broker with a small heap, which is killed meanwhile. Figures are
- * printed and not judged.
+ * A large backlog of delayed messages in a broker with a small heap, which is killed meanwhile. Figures are printed but
+ * not asserted.
  */
 class DelayBacklogSystemTest {
     private static final int COUNT = Integer.getInteger("epona.delayed", 100_000);

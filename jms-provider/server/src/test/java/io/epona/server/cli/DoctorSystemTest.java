@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Has a broker's surroundings looked at. What is wrong with the machine of the tests is not for them to say. */
+/** Runs {@code epona doctor} on a broker's environment. The tests do not judge the machine that they run on. */
 class DoctorSystemTest {
     @TempDir
     private Path directory;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What has been confirmed at which level is there after the broker's process was killed. */
+/** Confirmed messages survive a kill of the broker's process, at each durability level. */
 class DurabilitySystemTest {
     private static final int COUNT = 200;
     private static final long TIMEOUT_MS = 10_000;

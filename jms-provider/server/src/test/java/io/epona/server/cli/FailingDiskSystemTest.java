@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker whose disk fills up, or fails. The disks are the operating system's own, made small or made to refuse. */
+/** A broker whose disk fills up or fails. The disks are real ones, made small or made to fail. */
 class FailingDiskSystemTest {
     private static final long TIMEOUT_MS = 20_000;
     private static final int BODY_LENGTH = 32 * 1024;

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes a broker's files away while it runs: it has to end, and nobody may be told that all is well. */
+/** Removes a broker's files while it runs: it must stop, and must not report success to any client. */
 class JournalFailureSystemTest {
     /** More than a segment holds, so that the journal needs another file. */
     private static final String COUNT = "700";

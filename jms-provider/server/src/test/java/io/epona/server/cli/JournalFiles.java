@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.agrona.MutableDirectBuffer;
 
-/** The data directory of a broker as tests fill it, damage it and look at it. */
+/** Fills, damages and inspects a broker's data directory for tests. */
 public final class JournalFiles {
     static final String SEGMENT = "0000000000000000.epj";
 

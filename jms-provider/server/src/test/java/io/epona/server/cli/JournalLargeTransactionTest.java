@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The journal's tools on large transactions: committed, rolled back, in doubt, and such as never ended. */
+/** The journal tools on large transactions: committed, rolled back, in doubt, and incomplete. */
 class JournalLargeTransactionTest {
     private static final int COUNT = 50;
     private static final long TIMEOUT_MS = 10_000;

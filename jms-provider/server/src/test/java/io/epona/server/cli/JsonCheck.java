@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Whether lines are JSON objects: takes values off from the inside until nothing but one value is left. */
+/** Checks that lines are JSON objects, by reducing values from the inside out until one is left. */
 public final class JsonCheck {
     private static final Pattern TEXT =
             Pattern.compile("\"(?:[^\"\\\\\\x00-\\x1f]|\\\\[\"\\\\/bfnrt]|\\\\u[0-9a-f]{4})*+\"");

@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 
-/** Has orders come again that were consumed, and subscribes to prices that were published before. */
+/** Replays orders that were consumed, and subscribes to prices that were published earlier. */
 public final class ReplaySample {
     private static final Map<String, String> KEEP_A_DAY = Map.of("retentionMs", "86400000");
     private static final long TIMEOUT_MS = 10_000;

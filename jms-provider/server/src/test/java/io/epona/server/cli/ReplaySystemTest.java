@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Has messages come again by commands. */
+/** Replays messages from the command line. */
 class ReplaySystemTest {
     private static final String TO_AUDIT = "messages replay queue://orders --from -2h --to-queue audit";
 

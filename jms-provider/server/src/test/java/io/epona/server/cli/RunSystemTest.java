@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts brokers as users do, as processes, and ends them or has them refuse to start. */
+/** Starts brokers as processes, as users do, and tests their shutdown and their startup errors. */
 class RunSystemTest {
     @TempDir
     private Path directory;

@@ -10,7 +10,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.Map;
 
-/** Finds an order that was consumed, and tells what became of it. */
+/** Finds a consumed order and traces what happened to it. */
 public final class SearchSample {
     public static void main(String... arguments) throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(arguments[0]);

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What operators ask a broker by command and by HTTP. */
+/** Status queries from the command line and over HTTP. */
 class StatusSystemTest {
     private static final Pattern MONITORING = Pattern.compile(".*, console at (http://127\\.0\\.0\\.1:\\d+/)");
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Moves messages in time, and has some sent on a schedule, by commands. */
+/** Reschedules messages and manages schedules from the command line. */
 class TimeSystemTest {
     private EponaBroker broker;
 

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A trace goes from who sends a message to who hears it, by OpenTelemetry's own agent. */
+/** OpenTelemetry's own agent propagates a trace from a message's producer to its listener. */
 class TracingSystemTest {
     private static final Path AGENT = Path.of("target/agent/opentelemetry-javaagent.jar");
     /** With all instrumentations enabled, the agent would take longer to start than the application runs. */

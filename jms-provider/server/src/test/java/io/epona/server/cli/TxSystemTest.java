@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator looks at distributed transactions and decides them, and their transaction manager hears of it. */
+/** An operator lists and resolves XA transactions, and their transaction manager is notified. */
 class TxSystemTest {
     @TempDir
     private Path directory;

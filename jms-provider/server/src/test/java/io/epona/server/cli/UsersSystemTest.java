@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes users and has them connect, as people do. */
+/** Creates users from the command line and connects as them. */
 class UsersSystemTest {
     @TempDir
     private Path directory;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@link ScenariosTest} lists, with branches of distributed transactions. */
+/** The scenarios of {@link ScenariosTest} that involve XA branches. */
 @Tag("slow")
 class BranchScenariosTest {
     private static final int SEGMENT_LENGTH = 65_536;

@@ -20,8 +20,8 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Nodes in one process that agree at once on whatever their leader proposes. What was proposed comes in parts, and some of it
- * again and again, also after the leader has changed. Now and then a node goes on from a snapshot, also between two parts.
+ * An in-memory consensus that commits the leader's proposals at once. Proposals arrive in fragments, and some are
+ * repeated, also after a leader change. Occasionally a node resumes from a snapshot, even between two fragments.
  */
 public final class MemoryCluster {
     /** Argument for {@link #cutOff} that reconnects all nodes. */

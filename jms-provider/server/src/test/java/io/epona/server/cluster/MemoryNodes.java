@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three nodes in this process that agree by a {@link MemoryCluster}. For one thread. */
+/** Three in-process nodes that replicate through a {@link MemoryCluster}. Not thread-safe. */
 final class MemoryNodes implements AutoCloseable {
     static final int COUNT = 3;
 

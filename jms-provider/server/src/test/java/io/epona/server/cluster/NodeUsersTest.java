@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may connect to a node that has followed for long. */
+/** Which users can connect to a node that has long been a follower. */
 class NodeUsersTest {
     private static final String PASSWORD = "secret";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups, replays and searches when another of three nodes takes over. */
+/** Message groups, replays and searches across a failover in a three-node cluster. */
 @Tag("slow")
 class OrderAndPastTakeOverTest {
     private static final int TIMEOUT_MS = 30_000;

@@ -37,36 +37,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The nastiest that may happen to a cluster. Each scenario has a test at the cheapest level at which it can happen: here, with
- * nodes that agree in memory, or where the table says.
+ * The hardest cluster failure scenarios. Each scenario has a test at the cheapest level at which it can happen: here,
+ * with in-memory replication, or where the table says.
  *
  * <table>
  * <caption>Scenarios</caption>
- * <tr><td>1</td><td>The leader stands still while another takes over, and goes on.</td>
+ * <tr><td>1</td><td>The leader stalls during a failover, then resumes.</td>
  *     <td>{@code ClusterKillSystemTest}: "leader paused"; {@link TakeOverTest}: {@code shouldHandOutNothing…}</td></tr>
- * <tr><td>2</td><td>The leader is killed between agreement and confirmation.</td>
+ * <tr><td>2</td><td>The leader is killed between commit and confirmation.</td>
  *     <td>{@link #shouldStoreAMessageOnceWhenItsConfirmationIsLost}</td></tr>
  * <tr><td>3</td><td>A minority has a batch, and the leader is killed.</td>
  *     <td>{@link #shouldStoreAMessageOnceThatOnlyAMinorityHad}</td></tr>
  * <tr><td>4</td><td>A former leader's batch comes into the log of the next term.</td>
  *     <td>{@link #shouldIgnoreProposalsOfAFormerLeader}</td></tr>
- * <tr><td>5</td><td>The leader stands still for so long that its way into the log is closed.</td>
+ * <tr><td>5</td><td>The leader stalls for so long that its ingress to the log is closed.</td>
  *     <td>{@code AeronAgreementTest} of the module {@code cluster-aeron}</td></tr>
  * <tr><td>6</td><td>A node loses power while it writes a batch, right after a snapshot.</td>
  *     <td>{@link #shouldRewriteDataTornByAPowerLoss}, {@code AeronAgreementTest}</td></tr>
  * <tr><td>7</td><td>The leader is killed with a large transaction in progress, or prepared.</td>
  *     <td>{@link #shouldKeepNothingOfALargeTransactionInProgress}, {@link BranchScenariosTest}</td></tr>
- * <tr><td>8</td><td>What a prepared branch has locked is copied on, and another node takes over.</td>
+ * <tr><td>8</td><td>What a prepared branch has locked is relocated, then a failover occurs.</td>
  *     <td>{@link BranchScenariosTest}</td></tr>
- * <tr><td>9</td><td>The log that told of a consumer is dropped, and another node takes over.</td>
+ * <tr><td>9</td><td>The log that recorded a consumer is dropped, then a failover occurs.</td>
  *     <td>{@link #shouldKeepMessagesForAConsumerRecordedLongAgo}</td></tr>
- * <tr><td>10</td><td>Non-persistent messages are held, and the next leader's clock is behind.</td>
+ * <tr><td>10</td><td>Non-persistent messages are in flight, and the next leader's clock is behind.</td>
  *     <td>{@link #shouldNotConfuseOldMessagesWithNewOnes}</td></tr>
- * <tr><td>11</td><td>Snapshots lie between the parts of a long message, and all nodes start anew.</td>
+ * <tr><td>11</td><td>Snapshots lie between the fragments of a long message, and all nodes restart.</td>
  *     <td>{@link #shouldReassembleLargeMessagesFromSnapshots}</td></tr>
  * <tr><td>12</td><td>One of two nodes that have a commit loses its disk, the other one dies.</td>
  *     <td>{@code ClusterJoinSystemTest}</td></tr>
- * <tr><td>13</td><td>The leader is cut off together with clients, which go on.</td>
+ * <tr><td>13</td><td>The leader is partitioned with its clients, which keep working.</td>
  *     <td>{@code ClusterMachineSystemTest}: {@code PartitionDrill}</td></tr>
  * <tr><td>14</td><td>The disks of one node, of the leader, of two nodes are full.</td>
  *     <td>{@code ClusterMachineSystemTest}: {@code DiskDrill}</td></tr>

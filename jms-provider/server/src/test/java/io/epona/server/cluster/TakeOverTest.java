@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that agree in memory take over from each other while applications work, which notice nothing but a pause. */
+/** Failover between nodes that replicate in memory. Running applications notice only a pause. */
 @Tag("slow")
 class TakeOverTest {
     private static final int SEGMENT_LENGTH = 65_536;

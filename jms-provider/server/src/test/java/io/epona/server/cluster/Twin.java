@@ -29,8 +29,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * A broker whose work a second one follows, in the same process. In the end both must have the same, on disk and, once the
- * second one has taken over, in memory. It stands in for the broker of a test whose subject is something else.
+ * A leader and a follower in one process, which stand in for the broker of a test on another subject. At the end both
+ * must have the same state on disk and, after a failover, in memory.
  */
 public final class Twin {
     /** Whether tests run with a twin. */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the file says of patterns of names, a destination can be given for itself. */
+/** Every setting that the file allows for a name pattern can also be set on a single destination. */
 class DestinationKeyTest {
     private static final List<String> VALUES = List.of(
             "",

@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A Chromium without a window, with one page open, which does what its DevTools protocol is told. For one thread. */
+/** A headless Chromium with one open page, controlled through the DevTools protocol. Not thread-safe. */
 final class Browser implements AutoCloseable {
     private static final long TIMEOUT_MS = 30_000;
     private static final String LISTENING = "DevTools listening on ws://";

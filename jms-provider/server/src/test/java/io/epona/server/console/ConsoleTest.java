@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console's interface, asked as its pages ask it, and compared with its description. */
+/** Calls the console's HTTP API as its pages do, and compares it with its description. */
 class ConsoleTest {
     private static final long TIMEOUT_MS = 10_000;
     private static final String NASTY = "<script>alert(1)</script>";

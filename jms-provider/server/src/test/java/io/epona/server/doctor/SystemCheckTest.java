@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the files of Linux say of a broker's surroundings. */
+/** Checks of a broker's environment that read Linux system files. */
 class SystemCheckTest {
     private static final long GIB = 1L << 30;
 

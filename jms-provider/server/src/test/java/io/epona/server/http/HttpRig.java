@@ -27,7 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A broker, in memory unless it is told otherwise, with its HTTP port, and somebody who asks there. */
+/** A broker, in memory by default, with its HTTP port and an HTTP client. */
 public final class HttpRig implements AutoCloseable {
     public static final String PASSWORD = "correct horse";
 

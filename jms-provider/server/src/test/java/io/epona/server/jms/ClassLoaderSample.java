@@ -22,7 +22,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** An application that uses what may leave something behind, and closes in good order. */
+/** An application that uses the features that could leak its class loader, and closes everything properly. */
 public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
     /** Threads other than the application's own may inherit a value here. */
     private static final ThreadLocal<Object> OWN = new InheritableThreadLocal<>();

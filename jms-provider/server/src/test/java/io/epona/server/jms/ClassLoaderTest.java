@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an application server relies on when it takes an application down: its class loader can go. */
+/** An application's class loader can be garbage-collected after undeployment, as application servers require. */
 @Tag("slow")
 class ClassLoaderTest extends JmsTest {
     private static URL url(String entry) {

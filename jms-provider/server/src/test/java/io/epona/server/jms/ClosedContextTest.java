@@ -25,7 +25,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What is closed refuses everything, also when the connection that it shares is not closed. */
+/** A closed context rejects every call, even if the connection that it shares is still open. */
 class ClosedContextTest extends JmsTest {
     private static Object argument(Class<?> type) {
         if (type == int.class) {

@@ -3,7 +3,7 @@ package io.epona.server.jms;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
-/** Makes objects of "another provider": they do what an object of this one does, but are of no class of it. */
+/** Creates objects of "another provider": they behave like Epona's, but are not instances of its classes. */
 final class Foreign {
     private Foreign() {}
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compaction comes to rest, whatever fills the log: it does not copy the same live data again and again. */
+/** Compaction becomes idle whatever fills the log: it does not keep copying the same live data. */
 class IdleCompactionTest extends JmsTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;
     /** Each send triggers at least one compaction step; together they fill a fraction of a segment. */

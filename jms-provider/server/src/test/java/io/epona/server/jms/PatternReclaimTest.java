@@ -12,7 +12,7 @@ import jakarta.jms.TextMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reclaim keeps what subscriptions to patterns have, and says again what they are. */
+/** Compaction keeps the messages of wildcard subscriptions and rewrites their definitions. */
 class PatternReclaimTest extends SmallSegmentsTest {
     private static void publish(Session session, String topic, String text) throws JMSException {
         session.createProducer(session.createTopic(topic)).send(session.createTextMessage(text));

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log stays short whatever is consumed when, and nothing that is still needed goes with it. */
+/** Compaction keeps the log small for any consumption pattern, and drops nothing that is still needed. */
 @Tag("slow")
 class ReclaimTest {
     private static final int SEGMENT_LENGTH = 256 * 1024;

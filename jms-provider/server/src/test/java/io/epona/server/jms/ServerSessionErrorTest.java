@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Errors, not only exceptions, of the code that an application server lends to a connection consumer. */
+/** Errors, not only exceptions, thrown by the code that an application server supplies to a connection consumer. */
 class ServerSessionErrorTest extends JmsTest {
     private final BlockingQueue<String> handled = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What an application server has: sessions, each with a thread for the time that it runs. */
+/** A server session pool as in an application server: each session has a thread while it runs. */
 public final class ServerThreads implements ServerSessionPool, AutoCloseable {
     public final AtomicInteger failuresToCome = new AtomicInteger();
     public final AtomicInteger startFailuresToCome = new AtomicInteger();

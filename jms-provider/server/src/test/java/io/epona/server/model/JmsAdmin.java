@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/** What administrators do, through {@link EponaAdmin}. */
+/** Performs the model's administrative operations through {@link EponaAdmin}. */
 final class JmsAdmin implements AdminDriver {
     private static final LongConsumer NO_PROGRESS = count -> {};
 

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
-/** What applications do, through the JMS API. */
+/** Performs the model's client operations through the JMS API. */
 final class JmsClients implements ClientDriver {
     private final ModelBroker broker;
     private final JmsMessages messages;

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What others read about the metrics says the same as the code. */
+/** The files that describe the metrics match the code. */
 class MonitoringFilesTest {
     private static final Path MANUAL = Path.of("../../docs/monitoring.md");
     private static final Path CLUSTER_MANUAL = Path.of("../../docs/cluster-monitoring.md");

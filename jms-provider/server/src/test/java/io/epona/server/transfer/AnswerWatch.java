@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Holds back the broker's answer to the first request of a kind, and lets it get lost. */
+/** Intercepts the broker's response to the first request of a kind, and drops it. */
 public final class AnswerWatch implements FrameProxy.Rule {
     private static final long LIMIT_MS = 60_000;
     private static final int BODY = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH;

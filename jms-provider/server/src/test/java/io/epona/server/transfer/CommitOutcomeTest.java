@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an application learns, as the manual says, of a commit that no answer comes to. */
+/** What an application learns, according to the manual, when a commit gets no response. */
 @Tag("slow")
 class CommitOutcomeTest {
     private static final String OUTCOME_UNKNOWN = "EPONA-4003";

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What an operator decided, and a broker that is killed around the moment in which the transaction manager forgets it. */
+/**
+ * A heuristic decision by an operator, with the broker killed around the time that the transaction manager forgets it.
+ */
 class ForgetCrashSystemTest {
     private static final BranchXid XID = BranchXid.of(7, new byte[] {1}, new byte[0]);
     private static final int SCAN = XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN;

@@ -5,7 +5,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jboss.tm.XAResourceWrapper;
 
-/** A resource with a name, by which Narayana knows after a crash whether it has asked there. */
+/** A named XA resource, so that after a crash Narayana knows whether it has scanned this resource. */
 public record NamedResource(String getJndiName, XAResource getResource) implements XAResourceWrapper {
     @Override
     public String getProductName() {

@@ -10,7 +10,7 @@ import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.List;
 
-/** Sends messages, all or none, and finds out which it was if the answer to the commit is lost. */
+/** Sends messages atomically, and determines the outcome if the response to the commit is lost. */
 public final class OutcomeSample {
     /** @return whether they were sent */
     public static boolean sendAll(ConnectionFactory factory, String id, List<String> texts) throws JMSException {

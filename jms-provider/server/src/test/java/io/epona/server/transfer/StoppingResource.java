@@ -10,8 +10,8 @@ import javax.transaction.xa.Xid;
 import org.jboss.tm.XAResourceWrapper;
 
 /**
- * A resource that says before and after each call where it is, and can refuse to prepare. It has a name, by which Narayana
- * knows that it has asked for what is in doubt there. One thread at a time.
+ * An XA resource that reports its position before and after each call, and can fail a prepare. Its name lets Narayana
+ * know that it has scanned this resource for in-doubt branches. One thread at a time.
  */
 final class StoppingResource implements XAResourceWrapper {
     private final XAResource resource;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What administrators see and do. */
+/** Administrative queries and operations. */
 @Tag("slow")
 class AdministrationTest extends JmsTest {
     private EponaAdmin admin;

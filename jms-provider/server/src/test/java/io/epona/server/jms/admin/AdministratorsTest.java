@@ -31,7 +31,7 @@ import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** A broker with users is administered by those with the role alone. */
+/** On a broker with users, only those with the administrator role may administer it. */
 class AdministratorsTest extends JmsTest {
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {

@@ -23,7 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Who is connected and who takes what, as administrators see it. */
+/** The connections and consumers that administrators can list. */
 class ConnectionReportsTest extends JmsTest {
     private static List<Map<String, Object>> rows(EponaAdmin admin, String report, String about) throws JMSException {
         List<Map<String, Object>> rows = new ArrayList<>();

@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a destination is given for itself, and keeps. */
+/** Properties set on a single destination, and their persistence. */
 class DestinationPropertiesTest extends SmallSegmentsTest {
     private static final Map<String, String> ONCE = Map.of("maxDeliveries", "1", "deadLetterQueue", "bad.*");
 

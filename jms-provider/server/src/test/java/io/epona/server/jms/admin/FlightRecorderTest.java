@@ -17,7 +17,7 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 
-/** What a broker tells the JDK's flight recorder of its journal. */
+/** The journal events that a broker reports to the JDK Flight Recorder. */
 class FlightRecorderTest extends SmallSegmentsTest {
     private static final Set<String> EVENTS = Set.of("epona.Sync", "epona.SegmentChange", "epona.Reclaim");
 

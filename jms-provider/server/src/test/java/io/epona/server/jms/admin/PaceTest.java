@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How quick a producer of non-persistent messages may be that has subscribers. */
+/** Backpressure on a producer of non-persistent messages to a topic with subscribers. */
 @Tag("slow")
 class PaceTest extends JmsTest {
     private static final int COUNT = 10_000;

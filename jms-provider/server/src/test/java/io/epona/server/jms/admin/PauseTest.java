@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Destinations whose senders or receivers have to wait. */
+/** Destinations that are paused for producers or consumers. */
 class PauseTest extends JmsTest {
     private EponaAdmin admin;
 

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Users and rights that change while their clients are at work. */
+/** Users and permissions that change while their clients are running. */
 @Tag("slow")
 class ReloadTest extends JmsTest {
     private static final String EVERYTHING = "allow * all queue://#\n";

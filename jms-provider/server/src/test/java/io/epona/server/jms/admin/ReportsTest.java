@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a broker tells of itself. */
+/** The broker's status reports. */
 class ReportsTest extends JmsTest {
     private List<Map<String, Object>> rows(String report) throws JMSException {
         List<Map<String, Object>> rows = new ArrayList<>();

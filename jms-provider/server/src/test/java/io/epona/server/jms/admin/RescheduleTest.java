@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages that wait for their time are listed, moved in time, and removed. */
+/** Listing, rescheduling and cancelling delayed messages. */
 class RescheduleTest extends JmsTest {
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
 

@@ -43,7 +43,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Rules about who may do what where, as clients meet them. */
+/** Permission rules, as clients experience them. */
 class RightsTest extends JmsTest {
     private static final String RULES = """
             # the shop sends orders, billing takes them

@@ -16,7 +16,7 @@ import jakarta.jms.Session;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whoever waits for a few acknowledgements gets an answer soon: the clients here wait for a short time only. */
+/** A client that waits for a few acknowledgements gets a prompt response. The clients here have short timeouts. */
 class AcknowledgeTest extends JmsTest {
     private static final String IMPATIENT = "?requestTimeoutMs=5000";
     private static final int COUNT = 10;

@@ -17,7 +17,7 @@ import jakarta.jms.TextMessage;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which consumer of a queue comes first, or alone gets anything. */
+/** Consumer priorities and exclusive consumers on a queue. */
 class ConsumerChoiceTest extends JmsTest {
     private static String next(MessageConsumer consumer) throws JMSException {
         Message message = consumer.receive(TIMEOUT_MS);

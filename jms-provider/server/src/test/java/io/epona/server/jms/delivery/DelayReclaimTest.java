@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Delays and counts of messages that reclaim copies, and that a checkpoint holds. */
+/** Delays and delivery counts survive compaction and checkpoints. */
 class DelayReclaimTest extends JmsTest {
     private static final int SEGMENT_LENGTH = 256 * 1024;
     private static final long HOUR_MS = 3_600_000;

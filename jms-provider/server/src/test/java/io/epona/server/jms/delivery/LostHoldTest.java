@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A client is cut off for longer than its messages are kept for it, another client takes them, and the first comes back:
- * its work has to fail, and nothing that it had fetched ahead may reach its application as new.
+ * A client is disconnected for longer than the grace period, another client receives its messages, and the first
+ * reconnects. Its work must fail, and no prefetched message may reach its application as new.
  */
 @Tag("slow")
 class LostHoldTest extends XaTest {

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is known of messages that come back, and when they come again. */
+/** The headers of redelivered messages, and the timing of redelivery. */
 @Tag("slow")
 class RedeliveryTest extends JmsTest {
     private static final long DELAY_MS = 1_000;

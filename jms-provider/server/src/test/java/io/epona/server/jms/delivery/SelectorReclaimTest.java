@@ -18,7 +18,7 @@ import java.util.Enumeration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reclaim moves messages while selective consumers and browsers are on their way through them. */
+/** Compaction relocates messages while consumers with selectors and browsers are scanning them. */
 class SelectorReclaimTest extends SmallSegmentsTest {
     @Test
     void shouldFindRelocatedMessages() throws Exception {

@@ -19,7 +19,7 @@ import java.util.Enumeration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What selectors and browsers make of a restart of the broker. */
+/** Selectors and browsers across a broker restart. */
 class SelectorRestartTest extends JmsTest {
     @Test
     void shouldKeepTheSelectorOfADurableSubscription() throws Exception {

@@ -2,7 +2,7 @@ package io.epona.server.jms.delivery;
 
 import io.epona.broker.BrokerBuilder;
 
-/** The same with a broker that keeps everything in memory. */
+/** The browser tests against an in-memory broker. */
 class VolatileBrowserTest extends BrowserTest {
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {

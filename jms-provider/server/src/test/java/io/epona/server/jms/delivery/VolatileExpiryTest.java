@@ -7,7 +7,7 @@ import jakarta.jms.Connection;
 import jakarta.jms.Session;
 import org.junit.jupiter.api.Test;
 
-/** The same with a broker that keeps everything in memory. */
+/** The expiry tests against an in-memory broker. */
 class VolatileExpiryTest extends ExpiryTest {
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {

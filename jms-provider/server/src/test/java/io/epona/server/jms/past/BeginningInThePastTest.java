@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Subscriptions that begin in the past. */
+/** Subscriptions whose start position is in history. */
 @Tag("slow")
 class BeginningInThePastTest extends SmallSegmentsTest {
     private static final String REPLAYED = "JMS_Epona_Replayed";

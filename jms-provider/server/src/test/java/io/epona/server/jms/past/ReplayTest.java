@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Messages of the past come again. */
+/** Replay of retained messages. */
 @Tag("slow")
 class ReplayTest extends SmallSegmentsTest {
     private static final int TRANSACTION_MEMORY = 2_000;

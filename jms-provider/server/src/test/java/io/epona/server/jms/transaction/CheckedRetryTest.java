@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The broker asks about an undecided transaction until it is decided. */
+/** The broker repeats its inquiry about an undecided checked transaction until it is decided. */
 class CheckedRetryTest extends XaTest {
     private static final String QUESTIONS = "CHECK.shop";
 

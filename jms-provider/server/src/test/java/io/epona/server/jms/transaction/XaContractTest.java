@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an XAResource does and refuses. */
+/** What an XAResource accepts and rejects. */
 @Tag("slow")
 class XaContractTest extends XaTest {
     private XAConnection connection;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Branches of which sessions take leave without an answer, as in a Jakarta EE server. */
+/** XA branches that a session ends without waiting for a response, as in a Jakarta EE server. */
 @Tag("slow")
 class XaEarlyEndTest extends XaTest {
     private final List<XAConnection> connections = new ArrayList<>();

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The codes of an XAResource that take an accident. Those of what is out of order, not allowed, or over are in {@link
- * XaContractTest}; heuristic ones are with the commands by which an operator decides, and a full disk with the other
- * failures of disks.
+ * The XAResource error codes that are caused by failures. Those for invalid or late calls are in {@link
+ * XaContractTest}; heuristic ones are tested with the operator's commands, and a full disk with the other disk
+ * failures.
  */
 class XaErrorCodesTest extends XaTest {
     private static final int GRACE_MS = 300;

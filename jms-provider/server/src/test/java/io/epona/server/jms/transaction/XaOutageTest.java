@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Branches of which a session, whose connection is lost and comes back, has a part. */
+/** XA branches whose session loses its connection and reconnects. */
 @Tag("slow")
 class XaOutageTest extends XaTest {
     /** Three of them exceed the credit of a session. */

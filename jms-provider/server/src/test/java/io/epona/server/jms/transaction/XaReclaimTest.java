@@ -27,7 +27,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the journal says of branches, and segments that are much shorter than that. */
+/** Compaction of XA branch records, with segments much smaller than the branches. */
 @Tag("slow")
 class XaReclaimTest extends XaTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;

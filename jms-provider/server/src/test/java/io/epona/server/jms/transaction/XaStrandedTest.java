@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of an application's work when a transaction manager ends its branch behind its back. */
+/** What happens to an application's work when a transaction manager ends its branch from another thread. */
 class XaStrandedTest extends XaTest {
     private XAConnection connection;
     private XASession session;

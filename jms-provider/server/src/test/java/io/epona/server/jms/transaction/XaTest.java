@@ -25,7 +25,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.function.Executable;
 
-/** What tests of distributed transactions share. */
+/** The base class of the XA tests. */
 public abstract class XaTest extends JmsTest {
     private static final AtomicInteger IDS = new AtomicInteger();
 
