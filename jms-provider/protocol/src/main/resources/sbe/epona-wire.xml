@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- The frames between client and broker, and the message they carry. docs/wire-protocol.md says what each one means.
-     A field is only ever added at the end of a block, with sinceVersion; an id is never used again. -->
+<!-- The frames between client and broker, and the message they carry. docs/wire-protocol.md describes each one.
+     Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="14" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
@@ -208,6 +208,7 @@
             <field name="deliveryId" id="1" type="int64" />
         </group>
     </sbe:message>
+    <!-- Continues the list of unacknowledged deliveries that a resumed consumer reclaims -->
     <sbe:message name="HeldMore" id="35">
         <field name="consumer" id="1" type="uint32" />
         <group name="held" id="2" dimensionType="groupSizeEncoding">
@@ -215,6 +216,7 @@
             <field name="messageNumber" id="2" type="int64" />
         </group>
     </sbe:message>
+    <!-- Reclaimed deliveries that have gone to other consumers -->
     <sbe:message name="HeldRefused" id="36">
         <field name="consumer" id="1" type="uint32" />
         <group name="refused" id="2" dimensionType="groupSizeEncoding">
@@ -231,11 +233,13 @@
         <field name="messages" id="2" type="uint32" />
         <field name="bytes" id="3" type="uint32" />
     </sbe:message>
+    <!-- Polls for messages: the response follows all deliveries that the broker can make now -->
     <sbe:message name="Look" id="37" sinceVersion="8">
         <field name="request" id="1" type="uint32" />
         <field name="consumer" id="2" type="uint32" />
         <field name="endsCredit" id="3" type="uint8" />
     </sbe:message>
+    <!-- Returns prefetched deliveries that the application has not received -->
     <sbe:message name="GiveBack" id="38" sinceVersion="8">
         <field name="consumer" id="1" type="uint32" />
         <group name="ranges" id="2" dimensionType="groupSizeEncoding">
@@ -323,7 +327,7 @@
         <field name="afterMessage" id="6" type="int64" />
     </sbe:message>
 
-    <!-- Branches of distributed transactions -->
+    <!-- XA branches -->
     <sbe:message name="StartBranch" id="50">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
@@ -526,7 +530,7 @@
         <field name="term" id="2" type="int64" />
     </sbe:message>
 
-    <!-- Reports: rows of which each has a cell for every column -->
+    <!-- Reports: each row has one cell per column -->
     <sbe:message name="Inspect" id="91" sinceVersion="9">
         <field name="request" id="1" type="uint32" />
         <field name="maxRows" id="2" type="uint16" />
@@ -553,7 +557,7 @@
         <data name="connection" id="2" type="shortText" />
     </sbe:message>
 
-    <!-- Has messages of the past come again in a queue; answered by MessagesHandled, with the replay as lastMessage -->
+    <!-- Replays retained messages into a queue. The response is MessagesHandled, with the replay number as lastMessage -->
     <sbe:message name="ReplayMessages" id="95" sinceVersion="10">
         <field name="request" id="1" type="uint32" />
         <field name="kind" id="2" type="DestinationKind" />
@@ -568,7 +572,8 @@
         <data name="name" id="11" type="shortText" sinceVersion="12" />
     </sbe:message>
 
-    <!-- Looks for a message of the past by its id, in a destination or, if that is empty, in all of the kind; answered by MessagesHandled, with its number as lastMessage -->
+    <!-- Searches the log for a message id, in one destination or, if the name is empty, in all destinations of the kind.
+         The response is MessagesHandled, with the message number as lastMessage -->
     <sbe:message name="LocateMessage" id="96" sinceVersion="11">
         <field name="request" id="1" type="uint32" />
         <field name="kind" id="2" type="DestinationKind" />
@@ -576,7 +581,7 @@
         <data name="destination" id="4" type="shortText" />
         <data name="messageId" id="5" type="shortText" />
     </sbe:message>
-    <!-- Has a durable subscription begin anew somewhere else; from is as in OpenConsumer -->
+    <!-- Moves a durable subscription to another position; from is a start position, as in OpenConsumer -->
     <sbe:message name="SeekSubscription" id="97" sinceVersion="11">
         <field name="request" id="1" type="uint32" />
         <field name="from" id="2" type="int64" />
@@ -584,8 +589,8 @@
         <data name="subscription" id="4" type="shortText" />
     </sbe:message>
 
-    <!-- Moves messages of a queue in time that wait for theirs: 0 makes them ready, and a time below 0 removes them; answered by
-         MessagesHandled -->
+    <!-- Changes the delivery time of delayed messages: dueMs 0 makes them ready, and a negative value removes them.
+         The response is MessagesHandled -->
     <sbe:message name="RescheduleMessages" id="98" sinceVersion="11">
         <field name="request" id="1" type="uint32" />
         <field name="maxMessages" id="2" type="uint16" />
@@ -597,7 +602,7 @@
         <data name="selector" id="8" type="shortText" />
     </sbe:message>
 
-    <!-- Schedules: a message to a destination whenever a cron line says so -->
+    <!-- Schedules: the broker sends a message to a destination on a cron schedule -->
     <sbe:message name="CreateSchedule" id="102" sinceVersion="11">
         <field name="request" id="1" type="uint32" />
         <field name="kind" id="2" type="DestinationKind" />

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The connection consumers of a connection. Any thread. */
+/** The open connection consumers of a connection. Any thread. */
 final class ConnectionConsumers {
     private final SessionHost connection;
     private final Consumer<JMSException> onFailure;
     private final List<EponaConnectionConsumer> open = new CopyOnWriteArrayList<>();
 
-    /** @param onFailure hears what goes wrong on the threads of the consumers */
+    /** @param onFailure receives the failures that occur on the consumers' threads */
     ConnectionConsumers(SessionHost connection, Consumer<JMSException> onFailure) {
         this.connection = connection;
         this.onFailure = onFailure;
@@ -29,11 +29,11 @@ final class ConnectionConsumers {
         } else if (maxMessages <= 0) {
             throw JmsErrors.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "number of messages not allowed: maxMessages=" + maxMessages + " minimum=1");
+                    "invalid number of messages: maxMessages=" + maxMessages + " minimum=1");
         }
     }
 
-    /** Opens one in a session that belongs to it from now on. Blocks until the broker has accepted it. */
+    /** Opens a consumer, which takes ownership of the session. Blocks until the broker has accepted it. */
     EponaConnectionConsumer open(ClientSession session, Source source, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         boolean isOpen = false;
@@ -53,7 +53,7 @@ final class ConnectionConsumers {
         return connection;
     }
 
-    /** Something went wrong on the thread of a consumer. */
+    /** Reports a failure on a consumer's thread. */
     void report(JMSException failure) {
         onFailure.accept(failure);
     }
@@ -66,7 +66,7 @@ final class ConnectionConsumers {
         open.forEach(consumer -> consumer.link().receiving().setStarted(isStarted));
     }
 
-    /** Ends them all; the connection is closed next. Returns why that did not go well, null if it did. */
+    /** Closes all consumers before the connection closes. Returns the last failure, or null. */
     JMSException close(CloseLimit limit, boolean isConnectionClosing) {
         JMSException failure = null;
         for (EponaConnectionConsumer consumer : open) {

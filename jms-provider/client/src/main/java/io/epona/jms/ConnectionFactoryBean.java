@@ -20,7 +20,7 @@ public abstract sealed class ConnectionFactoryBean permits EponaConnectionFactor
     /**
      * Sets the connection URI.
      *
-     * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
+     * @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid
      */
     public abstract void setUrl(String url);
 

@@ -8,17 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The sessions of a connection and their common delivery state: started, stopping or closing. Any thread; uses the connection's lock. */
+/**
+ * The sessions of a connection and their common delivery state: started, stopping or closing. Any thread; uses the
+ * connection's lock.
+ */
 final class ConnectionSessions {
     private final ReentrantLock lock;
     private final ConnectionConsumers connectionConsumers;
     private final List<SessionCore> sessions = new ArrayList<>();
     private boolean isStarted;
-    /** Whether no listener is called any more, as a stop waits for those that run. */
+    /** Whether dispatch is paused while a stop waits for running listeners. */
     private boolean isPaused;
-    /** Whether no listener is called any more, as a close waits for those that run. */
+    /** Whether dispatch has stopped while a close waits for running listeners. */
     private boolean isClosing;
-    /** Whether there are no new sessions any more. */
+    /** Whether new sessions are rejected. */
     private boolean isEnding;
 
     ConnectionSessions(ReentrantLock lock, ConnectionConsumers connectionConsumers) {
@@ -87,7 +90,7 @@ final class ConnectionSessions {
         }
     }
 
-    /** Stops all, unless the connection was started again in the meantime. */
+    /** Stops delivery, unless the connection was started again meanwhile. */
     private void endPause() {
         lock.lock();
         try {
@@ -136,7 +139,10 @@ final class ConnectionSessions {
         }
     }
 
-    /** Gives the session of a new connection consumer the current start state; returns whether the connection is closing. */
+    /**
+     * Gives the session of a new connection consumer the current start state; returns whether the connection is
+     * closing.
+     */
     boolean startConsumerSession(ClientSession session) {
         boolean isTooLate;
         lock.lock();

@@ -16,7 +16,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import java.util.function.Function;
 
-/** Checks what an application gives as a destination or a name. */
+/** Validates the destinations, subscription names and client ids that an application passes in. */
 final class Destinations {
     private Destinations() {}
 
@@ -28,7 +28,7 @@ final class Destinations {
         String description =
                 destination == null ? "null" : destination.getClass().getName();
         throw JmsErrors.of(
-                ErrorCode.INVALID_DESTINATION, "destination is not one of this provider: class=" + description);
+                ErrorCode.INVALID_DESTINATION, "destination is not an Epona destination: class=" + description);
     }
 
     /** @throws jakarta.jms.InvalidDestinationException if it is null or another provider's */
@@ -39,7 +39,7 @@ final class Destinations {
         throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, "destination is not a queue: destination=" + queue);
     }
 
-    /** Refuses what no broker would accept a message for, so that it is known of messages that none confirms, too. */
+    /** Rejects destinations that no broker would accept, so that unconfirmed sends report the error too. */
     static void requireSendable(EponaDestination destination) throws JMSException {
         if (destination.isDeleted()) {
             throw JmsErrors.of(
@@ -49,11 +49,11 @@ final class Destinations {
         if (destination instanceof EponaTopic topic && topic.isPattern()) {
             throw JmsErrors.of(
                     ErrorCode.INVALID_DESTINATION,
-                    "a pattern of topics can be subscribed to only: topic=" + destination.name());
+                    "cannot send to a wildcard topic: topic=" + destination.name());
         }
     }
 
-    /** A queue or topic of this name. */
+    /** Creates a queue or topic; an invalid name throws {@code InvalidDestinationException}. */
     static <T> T named(String name, Function<String, T> constructor) throws JMSException {
         try {
             return constructor.apply(name);
@@ -62,7 +62,7 @@ final class Destinations {
         }
     }
 
-    /** @param isNoLocal says something of a topic only */
+    /** @param isNoLocal ignored for a queue */
     static Source source(EponaDestination destination, String selector, boolean isNoLocal) throws JMSException {
         DestinationKind kind = destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
         SubscriptionTerms terms = SubscriptionTerms.of(isNoLocal && !destination.isQueue());
@@ -70,7 +70,7 @@ final class Destinations {
                 .from(beginning(destination));
     }
 
-    /** The source of a subscription that has a name. */
+    /** The source of a named subscription. */
     static Source subscription(EponaDestination topic, String name, String selector, SubscriptionTerms terms)
             throws JMSException {
         if (topic.isQueue()) {
@@ -85,25 +85,25 @@ final class Destinations {
                 .from(beginning(topic));
     }
 
-    /** Where a subscription is to begin that is made for a destination. */
+    /** The start position of a new subscription to this destination. */
     private static Beginning beginning(EponaDestination destination) throws JMSException {
         if (destination instanceof EponaTopic topic) {
             return topic.beginning();
         } else if (destination.name().contains("?from=")) {
             throw JmsErrors.of(
                     ErrorCode.INVALID_DESTINATION,
-                    "consumers of a queue share what is in it, so that none can begin elsewhere: destination="
+                    "a queue consumer cannot have a start position, since consumers share the queue: destination="
                             + destination + " remedy=\"epona messages replay\"");
         }
         return Beginning.AT_END;
     }
 
-    /** @throws jakarta.jms.InvalidDestinationException if no subscription can have this name */
+    /** @throws jakarta.jms.InvalidDestinationException if the name is invalid */
     static String requireSubscription(String name) throws JMSException {
         return require(name, "subscription", Names.faultOfLength(name), ErrorCode.INVALID_DESTINATION);
     }
 
-    /** @throws jakarta.jms.InvalidClientIDException if no client can have this id */
+    /** @throws jakarta.jms.InvalidClientIDException if the client id is invalid */
     static String requireClientId(String clientId) throws JMSException {
         return require(clientId, "client id", Names.fault(clientId), ErrorCode.CLIENT_ID_IN_USE);
     }

@@ -4,17 +4,20 @@ import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 
-/** Which of JMS's interfaces an object was made through; those for one kind of destination refuse the other. */
+/**
+ * The JMS messaging domain through whose interfaces an object was created. Queue-only objects reject topic methods, and
+ * vice versa.
+ */
 enum Domain {
     ANY,
     QUEUES,
     TOPICS;
 
-    /** @throws jakarta.jms.IllegalStateException if the method is not for this domain */
+    /** @throws jakarta.jms.IllegalStateException if this is the domain in which the method is not allowed */
     void refuse(Domain refused, String method) throws JMSException {
         if (this == refused) {
             throw JmsErrors.of(
-                    ErrorCode.ILLEGAL_STATE, "method is not for this domain: method=" + method + " domain=" + this);
+                    ErrorCode.ILLEGAL_STATE, "method not allowed in this messaging domain: method=" + method + " domain=" + this);
         }
     }
 }

@@ -9,9 +9,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.QueueBrowser;
 import java.util.Enumeration;
 
-/**
- * Looks at the messages of a queue. The broker keeps nothing for it, so that an enumeration left behind costs nothing.
- */
+/** A queue browser. The broker keeps no state for it, so an abandoned enumeration costs nothing. */
 final class EponaBrowser implements QueueBrowser {
     private final SessionCore session;
     private final EponaQueue queue;
@@ -37,10 +35,10 @@ final class EponaBrowser implements QueueBrowser {
     }
 
     /**
-     * The messages that are in the queue now, those in flight to consumers included, in the order of delivery; of them
-     * those that are still there when it is their turn. Blocks until the broker has answered; so does {@code
-     * hasMoreElements}, once for many messages. A lost connection is waited out, and the enumeration goes on after the last
-     * message that it gave.
+     * Enumerates the messages that are in the queue now, including those in flight to consumers, in delivery order.
+     * Messages that are gone by their turn are skipped. Blocks until the broker responds; so does {@code
+     * hasMoreElements}, once per batch. After a reconnect the enumeration continues after the last message that it
+     * returned.
      */
     @Override
     public Enumeration<Message> getEnumeration() throws JMSException {

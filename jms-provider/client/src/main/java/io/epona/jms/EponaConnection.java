@@ -29,7 +29,7 @@ import jakarta.jms.TopicSession;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A connection of any kind. Any thread. */
+/** A JMS connection for all messaging domains. Any thread. */
 final class EponaConnection implements QueueConnection, TopicConnection, SessionHost {
     private static final String OBJECT_CLASSES_PROPERTY = "io.epona.jms.objectClasses";
 
@@ -43,7 +43,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     private String clientId;
     private boolean isUsed;
     private volatile boolean isClosed;
-    /** Held by whoever closes the connection. */
+    /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
     private final FailureReports failures = new FailureReports();
@@ -63,7 +63,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         runtime.threads().enter();
     }
 
-    /** Connects to a broker. Blocks for the connect timeout at most, for each host. */
+    /** Connects to a broker. Blocks for at most the connect timeout per host. */
     static EponaConnection open(Way way, EponaRuntime runtime, Domain domain) throws JMSException {
         EponaConnection connection = new EponaConnection(way, runtime, domain);
         boolean isOpen = false;
@@ -102,7 +102,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
-    /** From the first use on the client id is final, and the broker knows the connection. */
+    /** The first use fixes the client id and performs the handshake. */
     private void use() throws JMSException {
         checkOpen();
         String finalClientId;
@@ -123,10 +123,10 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     /**
-     * Sets the client id and introduces the connection to the broker under it.
+     * Sets the client id and performs the handshake with it.
      *
-     * @throws jakarta.jms.IllegalStateException if the connection was used before or has a client id already
-     * @throws jakarta.jms.InvalidClientIDException if it is no valid name, or another connection has it
+     * @throws jakarta.jms.IllegalStateException if the connection was already used or has a client id
+     * @throws jakarta.jms.InvalidClientIDException if the id is invalid or in use by another connection
      */
     @Override
     public void setClientID(String newClientId) throws JMSException {
@@ -206,7 +206,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         return sessions.add(SessionCore.of(this, session, mode), sessionDomain);
     }
 
-    /** Opens a session whose transactions are those of a transaction manager. */
+    /** Opens an XA session. */
     EponaSession openExternal(Domain sessionDomain) throws JMSException {
         use();
         return sessions.add(SessionCore.external(this, link.openSession(false)), sessionDomain);
@@ -234,9 +234,11 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     /**
-     * Blocks until message listeners that run have returned, which can receive until then; nothing is delivered afterwards.
+     * Blocks until running message listeners have returned; they can still receive until then. Nothing is delivered
+     * afterwards.
      *
-     * @throws jakarta.jms.IllegalStateException if a message listener of this connection calls; completion listeners may
+     * @throws jakarta.jms.IllegalStateException if called from a message listener of this connection; completion
+     *     listeners may call it
      */
     @Override
     public void stop() throws JMSException {
@@ -245,11 +247,11 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     /**
-     * Closes the connection with all its sessions. Blocks until listeners have returned, which can use everything until then,
-     * and acknowledgements are safe; for the latter the request timeout at most, and no longer than the connect timeout
-     * without a broker. A second call waits likewise.
+     * Closes the connection and its sessions. Blocks until running listeners have returned, which can use the
+     * connection until then, and until acknowledgements are durable. The latter wait is bounded by the request timeout,
+     * or by the connect timeout while disconnected. A concurrent second call waits too.
      *
-     * @throws JMSException if acknowledgements were not confirmed in time, so that messages may come again
+     * @throws JMSException if acknowledgements were not confirmed in time, so that messages may be redelivered
      */
     @Override
     public void close() throws JMSException {
@@ -265,7 +267,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
-    /** Closes the connection, and leaves nothing to anybody who may have an interest in one of its branches. */
+    /** Closes the connection without staying connected for its uncompleted XA branches. */
     void abandon() throws JMSException {
         try {
             close();
@@ -318,7 +320,9 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         return consumer(source, pool, maxMessages);
     }
 
-    /** Begins to load messages into the sessions of a server. Blocks until the broker has accepted the consumer. */
+    /**
+     * Starts loading messages into an application server's sessions. Blocks until the broker has accepted the consumer.
+     */
     @Override
     public ConnectionConsumer createConnectionConsumer(
             Destination destination, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {

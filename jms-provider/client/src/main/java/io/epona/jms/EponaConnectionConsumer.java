@@ -16,11 +16,12 @@ import jakarta.jms.Session;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Receives messages in a session of its own and loads them into the sessions of a server, on a thread of its own. A message
- * belongs to this consumer until the broker has moved it to a server's session, which settles it as its mode says.
+ * Receives messages in a dedicated session and loads them into an application server's sessions, on a dedicated thread.
+ * A message belongs to this consumer until the broker has moved it to a server session, which settles it according to
+ * its mode.
  *
- * <p>When the server's pool fails, or gives a session of another connection, the connection's exception listener hears of
- * it, the messages stay, and the pool is asked again after a pause.
+ * <p>If the server's pool fails or returns a session of another connection, the exception listener is notified, the
+ * messages stay here, and the pool is retried with backoff.
  */
 final class EponaConnectionConsumer implements ConnectionConsumer {
     private static final long MIN_PAUSE_MS = 100;
@@ -33,7 +34,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private final SessionMonitor monitor;
     private final Loading loading;
     private final ClientConsumer consumer;
-    /** Held by whoever closes it. */
+    /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
     private volatile boolean isClosing;
@@ -53,7 +54,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
                 link.consumers().open(link.administration().located(source).loading());
     }
 
-    /** Begins to load messages, once the connection is started. */
+    /** Starts the thread, which loads messages while the connection is started. */
     void start() {
         Thread thread = new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(link.producerId()));
         thread.setDaemon(true);
@@ -82,7 +83,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         }
     }
 
-    /** Returns false once it is closed or lost. */
+    /** Returns false once the consumer is closed or has failed. */
     private boolean awaitMessages() {
         monitor.lock();
         try {
@@ -93,13 +94,13 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         }
     }
 
-    /** Whether it is closed, or the connection has failed for good, of which its listener has heard. Lock held. */
+    /** Whether the consumer is closed or has failed permanently; a failure was already reported. Lock held. */
     private boolean isOver() {
         assert monitor.isHeld();
         return isClosing || monitor.hasFailed() || link.receiving().hasFailed(consumer);
     }
 
-    /** Returns whether the server has taken what there was. */
+    /** Returns whether a server session was started successfully. */
     private boolean dispatch() {
         SessionCore target = null;
         boolean isLoaded = false;
@@ -115,7 +116,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         } catch (JMSException e) {
             failed(e, isLoaded ? target : null);
         } catch (Throwable e) {
-            // A server that has no threads left throws an error, and may have some later.
+            // A server that is out of threads throws an Error, but may recover.
             JMSException failure = JmsErrors.of(ErrorCode.ILLEGAL_STATE, "server session failed: cause=" + e);
             failure.initCause(e);
             if (e instanceof Exception cause) {
@@ -127,8 +128,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     /**
-     * Returns whether there were messages. The server session is to be started without any, too, and is if this fails: it is
-     * the only way in which the pool gets it back.
+     * Returns whether there were messages. The server session must be started even without messages, and is started
+     * here if loading fails, because that is the only way to return it to the pool.
      */
     private boolean load(SessionCore target, ServerSession server) throws JMSException {
         try {
@@ -155,20 +156,20 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         }
         throw JmsErrors.of(
                 ErrorCode.ILLEGAL_STATE,
-                "server session has no session of this connection: class="
+                "server session does not belong to this connection: class="
                         + (session == null ? null : session.getClass().getName()));
     }
 
-    /** @param loaded the session that has messages which nobody will run, null for none */
+    /** @param loaded the session whose loaded messages will not be run, null for none */
     private void failed(JMSException failure, SessionCore loaded) {
-        // Nobody else knows this thread but the pool, whose code runs on it.
+        // Only the pool's code, which runs on this thread, can have interrupted it.
         Thread.interrupted();
         if (loaded != null && loaded.isOpen()) {
             try {
                 loaded.returnDeliveries();
                 link.transactions().returnAhead();
             } catch (JMSException e) {
-                // They stay with the session, and its next run has them.
+                // The messages stay in the session and are delivered on its next run.
                 failure.addSuppressed(e);
             }
         }
@@ -188,8 +189,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     /**
-     * Takes no more messages; those that server sessions have are theirs. Blocks until the broker has back what was not
-     * loaded, but not for the pool.
+     * Stops consuming; messages already loaded stay with their server sessions. Blocks until the broker has requeued
+     * the rest, but does not wait for the pool.
      */
     @Override
     public void close() throws JMSException {

@@ -22,26 +22,26 @@ import javax.naming.StringRefAddr;
 import javax.net.ssl.SSLContext;
 
 /**
- * Makes connections to the brokers that a URI names: {@code epona://host1:7667,host2:7667?option=value&…}, or
- * {@code vm://name} for a broker in this JVM.
+ * Creates connections to the brokers that a URI names: {@code epona://host1:7667,host2:7667?option=value&…}, or {@code
+ * vm://name} for an embedded broker.
  *
- * <p>A connection is made at once, so a broker that cannot be reached shows here: each host is tried once, then an exception
- * with code {@code EPONA-1013} names them all. Once it stands, a lost connection is made again behind the application's
- * back; calls wait meanwhile.
+ * <p>Creating a connection connects immediately. If no broker is reachable, it throws an exception with code {@code
+ * EPONA-1013} that names every host tried. An established connection reconnects and fails over transparently; calls
+ * block meanwhile.
  *
- * <p>A connection of a user proves to the broker that it knows the user's password, without sending it, before it is
- * returned; each side checks the other. Without a user, or with a null or empty one, a connection is anonymous, which a
- * broker that wants users refuses on first use.
+ * <p>With a user name, client and broker authenticate each other before the connection is returned, without sending the
+ * password. With a null or empty user name the connection is anonymous, and a broker that requires authentication
+ * rejects it on first use.
  *
  * <p>Thread-safe.
  */
 public final class EponaConnectionFactory extends ConnectionFactoryBean
         implements ConnectionFactory, QueueConnectionFactory, TopicConnectionFactory, Referenceable, Serializable {
     private static final long serialVersionUID = 1L;
-    /** By name, because the package of the factory depends on this one. */
+    /** Referenced by name, because the JNDI package depends on this one. */
     private static final String OBJECT_FACTORY = "io.epona.jms.jndi.EponaObjectFactory";
 
-    /** Kept as text: what it means is derived anew by every version of this class. */
+    /** Serialized as text, so that each version of this class parses it itself. */
     private volatile String uri;
 
     /** Overrides the URI's; null if none was set. */
@@ -55,29 +55,28 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     private transient volatile SSLContext sslContext;
 
-    /** Null for the one that all share. */
+    /** Null for the process-wide runtime. */
     private final transient EponaRuntime runtime;
 
-    /** For a broker with default settings on this machine. */
+    /** Creates a factory for a local broker with default settings. */
     public EponaConnectionFactory() {
         this(EponaUri.DEFAULT);
     }
 
     /**
-     * For the brokers that the URI names.
+     * Creates a factory for the brokers that the URI names.
      *
-     * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
+     * @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid
      */
     public EponaConnectionFactory(String uri) {
         this(uri, null, null);
     }
 
     /**
-     * For the brokers that the URI names, and a user that connections have unless they are given another one. A factory
-     * that is serialised loses the user.
+     * Creates a factory for the brokers that the URI names, with a default user. The credentials are not serialized.
      *
-     * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
-     * @throws jakarta.jms.JMSSecurityRuntimeException if no user can have such a name
+     * @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid
+     * @throws jakarta.jms.JMSSecurityRuntimeException if the user name is too long
      */
     public EponaConnectionFactory(String uri, String userName, String password) {
         runtime = null;
@@ -95,7 +94,10 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
         sslContext = original.sslContext;
     }
 
-    /** A copy of this factory, whose connections share only with others of the same runtime, and end with it. */
+    /**
+     * Returns a copy of this factory whose connections use the given runtime's threads and sockets, and are closed with
+     * it.
+     */
     public synchronized EponaConnectionFactory with(EponaRuntime ownRuntime) {
         return new EponaConnectionFactory(this, ownRuntime);
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A consumer of any kind. Guarded by the session's monitor. */
+/** A JMS consumer of a queue or topic. Guarded by the session's monitor. */
 final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSource, ArrivalListener {
     private static final Logger LOG = LoggerFactory.getLogger(EponaConsumer.class);
     private static final long FOR_EVER_NS = Long.MAX_VALUE;
@@ -37,17 +37,20 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     private MessageListener listener;
     private boolean isListening;
     private boolean isInLine;
-    /** Whether it receives nothing more. Its listener, which may run yet, can do everything else until {@link #isClosed}. */
+    /**
+     * Whether it has stopped receiving. A listener that is still running can use all other methods until {@link
+     * #isClosed}.
+     */
     private boolean isClosing;
 
     private boolean isClosed;
-    /** The thread that waits for a message; null if there is none. */
+    /** The thread that is blocked in a receive; null if there is none. */
     private Thread receiver;
-    /** Whether it has waited for a while, when a close waits for it. */
+    /** Whether that receive was already blocked the last time a close checked. */
     private boolean isReceiverLate;
-    /** Whether it is to wait no more. */
+    /** Whether that receive must return null. */
     private boolean isReceiveOver;
-    /** What {@link #peekNext} has decoded: a message that still waits, as if nobody had looked at it. Null mostly. */
+    /** The message that {@link #peekNext} has decoded but not consumed; usually null. */
     private Received peeked;
 
     private record Received(EponaMessage message, Delivery delivery) {}
@@ -118,10 +121,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     /**
      * Waits for the next message.
      *
-     * @param timeoutMs milliseconds; 0 waits until a message arrives or the consumer closes, less does not wait
+     * @param timeoutMs milliseconds; 0 waits until a message arrives or the consumer closes, a negative value does not
+     *     wait
      * @return the message, or null if the time passed or the consumer was closed meanwhile
-     * @throws jakarta.jms.IllegalStateException if the consumer is closed or has a message listener, or another one of the
-     *     session has, the connection is started, and the caller is not that listener
+     * @throws jakarta.jms.IllegalStateException if the consumer is closed or has a message listener; or if another
+     *     consumer of the session has one, the connection is started, and the caller is not that listener
      */
     @Override
     public Message receive(long timeoutMs) throws JMSException {
@@ -139,11 +143,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     }
 
     /**
-     * Receives the body of the next message; waits as {@link #receive(long)} does.
+     * Receives the body of the next message; waits like {@link #receive(long)}.
      *
-     * @return null if no message came
-     * @throws jakarta.jms.MessageFormatException if the message has no body, or none of this type; in the automatic modes it
-     *     then is where it was, in the others it counts as received
+     * @return null if no message arrived
+     * @throws jakarta.jms.MessageFormatException if the message has no body of this type; with automatic
+     *     acknowledgement it then stays the next message, otherwise it counts as received
      */
     <T> T receiveBody(Class<T> type, long timeoutMs) throws JMSException {
         return receiveBodyWithin(timeoutNs(timeoutMs), type);
@@ -177,12 +181,12 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         long startNs = System.nanoTime();
         long remainingNs = timeoutNs;
         for (Received next = peekWithin(remainingNs); next != null; next = peekWithin(remainingNs)) {
-            // The class of an object may have to be loaded, which can take long, so the session is not locked.
+            // Deserialization may load classes, which can be slow, so the session is not locked.
             T body = body(next.message(), type);
             if (takePeeked(next)) {
                 return body;
             }
-            // It has gone back to the broker meanwhile, or the connection was stopped.
+            // The message was requeued meanwhile, or the connection was stopped.
             remainingNs = timeoutNs - (System.nanoTime() - startNs);
             if (isClosing) {
                 return null;
@@ -209,7 +213,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         }
     }
 
-    /** Gives the message to the application if it still is the next one. */
+    /** Consumes the peeked message if it is still the next one. */
     private boolean takePeeked(Received next) throws JMSException {
         monitor.lock();
         try {
@@ -225,9 +229,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     }
 
     /**
-     * Waits for the next message; null if none came in time or the consumer was closed. Lock held.
+     * Waits for the next message; null on a timeout or if the consumer was closed. Lock held.
      *
-     * @param isPeeking whether it stays the next one
+     * @param isPeeking whether to leave the message unconsumed
      */
     private Received awaitNext(long timeoutNs, boolean isPeeking) throws JMSException {
         assert monitor.isHeld();
@@ -245,7 +249,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
                 } else if (hasLooked) {
                     return null;
                 } else {
-                    // What is in the queue may not be here yet.
+                    // The broker may have messages that have not arrived yet.
                     receiving.lookLast(consumer, timeoutNs <= 0);
                     hasLooked = true;
                 }
@@ -264,22 +268,22 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         isReceiverLate = false;
         if (isClosing || isReceiveOver) {
             isReceiveOver = false;
-            // A close waits for that.
+            // A close may be waiting for this receive to return.
             monitor.signalArrival();
         }
     }
 
-    /** Whether somebody waits for a message. Lock held. */
+    /** Whether a thread is blocked in a receive. Lock held. */
     boolean isReceiving() {
         assert monitor.isHeld();
         return receiver != null;
     }
 
     /**
-     * Has a receiver that waits get null; to be followed by a signal. Lock held.
+     * Makes a blocked receive return null; the caller signals afterwards. Lock held.
      *
-     * @param thread the receiver that is meant, or null for any
-     * @param isAtOnce whether one is, too, that did not wait yet when this was called before
+     * @param thread the receiving thread, null for any
+     * @param isAtOnce whether to end it even if it was not yet blocked at the previous call
      */
     void endReceive(Thread thread, boolean isAtOnce) {
         assert monitor.isHeld();
@@ -300,7 +304,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         }
     }
 
-    /** The next message that has not expired, still to be taken; null if there is none. */
+    /** Peeks at the next unexpired message; null if there is none. */
     private Received peekNext(boolean mayFetch) throws JMSException {
         session.link().branches().checkNotStranded();
         Delivery delivery = session.link().upcoming(consumer);
@@ -314,7 +318,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
             session.discard(consumer, receiving.next(consumer, false));
             delivery = session.link().upcoming(consumer);
         }
-        // There is none: what else follows from that is the same as for any receiver.
+        // Nothing is prefetched: continue like an ordinary receive.
         return takeNext(mayFetch);
     }
 
@@ -372,25 +376,25 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     @Override
     public SessionWork nextForListener() {
         if (session.link().branches().isStranded()) {
-            // It is told when that has changed.
+            // The consumer is woken again when work is allowed.
             return null;
         }
         try {
             Received next = takeNext(true);
             return next == null ? null : new ListenerWork(session, this, listener, next.delivery(), next.message());
         } catch (JMSException e) {
-            LOG.warn("message could not be given to a listener: destination={}", destination, e);
+            LOG.warn("message could not be delivered to a listener: destination={}", destination, e);
             if (receiving.hasFailed(consumer)) {
                 session.thread().remove(this);
             } else {
-                // The next one may do.
+                // The next message may succeed.
                 session.thread().lineUp(this);
             }
             return null;
         }
     }
 
-    /** The application has done with a message. Lock held. */
+    /** Called when the application has consumed a message. Lock held. */
     void settle(Delivery delivery) {
         assert monitor.isHeld();
         session.settle(consumer, delivery);
@@ -414,7 +418,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         isClosed = true;
     }
 
-    /** Receives nothing more; receivers that wait get null. */
+    /** Stops receiving; a blocked receive returns null. */
     private void endReceipt() {
         isClosing = true;
         session.thread().remove(this);
@@ -422,8 +426,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     }
 
     /**
-     * Blocks until its listener, unless that is the caller, has returned, and the broker has closed it; so does a second
-     * call.
+     * Blocks until a running listener has returned, unless it is the caller, and the broker has closed the consumer. A
+     * second call waits too.
      */
     @Override
     public void close() {

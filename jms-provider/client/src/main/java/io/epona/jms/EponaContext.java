@@ -25,8 +25,8 @@ import java.io.Serializable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The simplified API: a session and its share of a connection in one. The session is opened when first needed, so that a
- * client id can be set before. Threads as for a session.
+ * The simplified API: a session on a connection that other contexts may share. The session is opened lazily, so that a
+ * client id can be set first. The threading rules of a session apply.
  */
 final class EponaContext implements JMSContext {
     private final SharedConnection shared;
@@ -34,9 +34,9 @@ final class EponaContext implements JMSContext {
     private final int mode;
     private final boolean isExternal;
     private final ReentrantLock lock = new ReentrantLock();
-    /** Held by whoever opens the session. That blocks during an outage, which must not hold up a close. */
+    /** Held while the session is opened. That blocks during an outage, which must not delay a close. */
     private final ReentrantLock opening = new ReentrantLock();
-    /** Held by whoever closes the context. */
+    /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
     private EponaSession session;
@@ -47,7 +47,7 @@ final class EponaContext implements JMSContext {
         this(shared, mode, false);
     }
 
-    /** One whose work belongs to distributed transactions. */
+    /** Creates an XA context. */
     static EponaContext external(SharedConnection shared) {
         return new EponaContext(shared, SESSION_TRANSACTED, true);
     }
@@ -59,12 +59,12 @@ final class EponaContext implements JMSContext {
         this.mode = mode;
     }
 
-    /** @throws jakarta.jms.JMSRuntimeException if there is no such mode */
+    /** @throws jakarta.jms.JMSRuntimeException if the mode is invalid */
     static void requireMode(int mode) {
         Unchecked.run(() -> SessionModes.requireMode(mode));
     }
 
-    /** The connection, as long as this context is open: others that share it may be open longer. */
+    /** Returns the connection; throws if this context is closed, even if other contexts keep the connection open. */
     private EponaConnection connection() throws JMSException {
         lock.lock();
         try {
@@ -75,7 +75,7 @@ final class EponaContext implements JMSContext {
         }
     }
 
-    /** The session, opened if need be. */
+    /** Returns the session, opening it if necessary. */
     EponaSession session() throws JMSException {
         EponaSession current = adopt(null);
         return current == null ? open() : current;
@@ -100,7 +100,7 @@ final class EponaContext implements JMSContext {
         }
     }
 
-    /** Returns the session; if there is none yet, the given one, which may be null, takes its place. */
+    /** Returns the session, after setting it to the given one, which may be null, if there is none yet. */
     private EponaSession adopt(EponaSession opened) throws JMSException {
         lock.lock();
         try {
@@ -180,8 +180,8 @@ final class EponaContext implements JMSContext {
     }
 
     /**
-     * Blocks until listeners that run have returned, which can use the context until then, and acknowledgements are safe, as
-     * {@link EponaConnection#close} does; so does a second call.
+     * Like {@link EponaConnection#close}, blocks until running listeners have returned, which can use the context until
+     * then, and acknowledgements are durable. A second call waits too.
      */
     @Override
     public void close() {

@@ -20,11 +20,13 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** A producer of the simplified API: its settings go into each message that it sends. */
+/**
+ * A producer of the simplified API, which applies its options, headers and properties to each message that it sends.
+ */
 final class EponaContextProducer implements JMSProducer {
     private final SessionCore session;
     private final EponaProducer producer;
-    /** Holds properties and headers until a message gets them, and converts them as a message does. */
+    /** Holds the properties and headers, with the type conversions of a message. */
     private final EponaMessage template = Messages.empty();
 
     private SendOptions options = SendOptions.DEFAULT;

@@ -8,24 +8,24 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 
-/** What Epona adds to the Jakarta Messaging API. */
+/** Epona's extensions to the Jakarta Messaging API. */
 public final class EponaJms {
     /**
-     * A session mode, for {@code createSession} and {@code createContext}: {@link jakarta.jms.Message#acknowledge}
-     * acknowledges that message alone, in any order, and returns once this is durable. What is not acknowledged comes again
-     * after {@code recover}, and when the session is closed.
+     * A session mode for {@code createSession} and {@code createContext}: {@link jakarta.jms.Message#acknowledge}
+     * acknowledges only that message, in any order, and returns once the acknowledgement is durable. Unacknowledged
+     * messages are redelivered after {@code recover} and when the session is closed.
      */
     public static final int INDIVIDUAL_ACKNOWLEDGE = 101;
 
     private EponaJms() {}
 
     /**
-     * The same topic, for a subscription that begins in the past: it gets what the broker has kept of it since then, and then
-     * what comes. A durable subscription that exists goes on where it is.
+     * Returns the topic with a start position. A new subscription to it first receives the retained messages from that
+     * position on, then live ones. An existing durable subscription keeps its position.
      *
-     * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h}, or the
-     *     id of a message
-     * @throws jakarta.jms.InvalidDestinationException if the topic is another provider's, or the point is none of these
+     * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h},
+     *     or a message id
+     * @throws jakarta.jms.InvalidDestinationException if the topic is another provider's, or the position is invalid
      */
     public static Topic beginningAt(Topic topic, String point) throws JMSException {
         if (Destinations.require(topic) instanceof EponaTopic own) {
@@ -53,13 +53,13 @@ public final class EponaJms {
     }
 
     /**
-     * Whether the broker has stored a persistent message: for a send that failed without an answer, from which nobody knows
-     * whether to send again. Ask once the session that sent it is closed. The broker searches its log, which has the messages
-     * that wait, and those that were consumed or expired for as long as their destination retains them ({@code retentionMs}).
+     * Whether the broker has stored a persistent message. Use it after a send failed with an unknown outcome, to decide
+     * whether to resend. Close the sending session first. The broker searches its log, which holds the pending
+     * messages, and consumed or expired ones for as long as their destination retains them ({@code retentionMs}).
      *
-     * @param connection to the same broker; is in use from now on, so that its client id can no longer be set
-     * @param messageId the {@code JMSMessageID}, which the message has even if its send failed
-     * @throws jakarta.jms.IllegalStateException if the broker is in memory, and has no log
+     * @param connection to the same broker; this call counts as a use, so its client id can no longer be set
+     * @param messageId the {@code JMSMessageID}, which is set even if the send failed
+     * @throws jakarta.jms.IllegalStateException if the broker runs in memory and has no log
      */
     public static boolean isStored(Connection connection, String messageId) throws JMSException {
         if (messageId == null) {

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 
-/** What this provider is. Immutable. */
+/** The provider's name, versions and supported JMSX properties. Immutable. */
 final class EponaMetaData implements ConnectionMetaData {
     /** The JMS 2.0 client is generated from this source. */
     private static final boolean IS_JAVAX = ConnectionMetaData.class.getName().startsWith("javax");

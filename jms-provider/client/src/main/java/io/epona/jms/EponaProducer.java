@@ -12,10 +12,10 @@ import jakarta.jms.QueueSender;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicPublisher;
 
-/** A producer of any kind. For one thread at a time, as its session is. */
+/** A JMS producer for queues and topics. Like its session, it is for one thread at a time. */
 final class EponaProducer implements QueueSender, TopicPublisher {
     private final SessionCore session;
-    /** Null if each send names its own. */
+    /** Null if each send names its destination. */
     private final EponaDestination destination;
 
     private volatile boolean isClosed;
@@ -203,10 +203,10 @@ final class EponaProducer implements QueueSender, TopicPublisher {
     }
 
     /**
-     * For producers of the simplified API, which have options of their own. Public and with these arguments in front, since that
-     * is how agents that trace messages find out what sends them.
+     * Sends for a producer of the simplified API, which has its own options. It is public and has these leading
+     * parameters because tracing agents find send methods by that signature.
      *
-     * @param listener null to wait
+     * @param listener null for a synchronous send
      */
     public void send(Destination to, Message message, SendOptions how, CompletionListener listener)
             throws JMSException {
@@ -229,7 +229,7 @@ final class EponaProducer implements QueueSender, TopicPublisher {
     private EponaDestination given(Destination to) throws JMSException {
         checkOpen();
         if (destination != null) {
-            throw new UnsupportedOperationException("producer has a destination of its own: " + destination);
+            throw new UnsupportedOperationException("producer already has a destination: " + destination);
         }
         return Destinations.require(to);
     }
@@ -242,10 +242,10 @@ final class EponaProducer implements QueueSender, TopicPublisher {
     }
 
     /**
-     * Blocks until the completion listeners of the session have been called; so does a second call. Another producer's
+     * Blocks until the session's completion listeners have been called; a second call waits too. Another producer's
      * completion listener does not wait, because pending sends complete only after it has returned.
      *
-     * @throws jakarta.jms.IllegalStateException if a completion listener of this producer calls
+     * @throws jakarta.jms.IllegalStateException if called from a completion listener of this producer
      */
     @Override
     public void close() throws JMSException {

@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What connections share in a process: the event loop with its thread, the threads that call listeners, and the branches of
- * distributed transactions. All of it is there as long as a connection is open, and the connections of a factory share that of
- * the whole process.
+ * The resources that connections share: the event loop thread, the listener threads and the registry of XA branches.
+ * They exist while a connection is open. By default all factories share one runtime per process.
  *
- * <p>An application that may be taken down while something of it still has a connection, as a server does with its modules,
- * makes one of its own, gives it to its factories, and closes it at its end. Then no thread, socket or class loader is left,
- * whatever was forgotten. Whoever takes part in one distributed transaction has to share one.
- *
+ * <p>An application that may be undeployed with connections still open creates its own runtime, passes it to its
+ * factories, and closes it on shutdown. Then no thread, socket or class loader leaks, even if it forgot to close a
+ * connection. Connections that join the same XA branch must share a runtime.
  * <pre>{@code
  * EponaRuntime runtime = new EponaRuntime();
  * ConnectionFactory factory = new EponaConnectionFactory("epona://localhost").with(runtime);
@@ -28,7 +26,7 @@ import java.util.Set;
  * <p>Thread-safe.
  */
 public final class EponaRuntime implements AutoCloseable {
-    /** That of all factories which are given no other. */
+    /** The default runtime of all factories. */
     static final EponaRuntime SHARED = new EponaRuntime(ClientRuntime.SHARED);
 
     private final ClientRuntime client;
@@ -36,7 +34,7 @@ public final class EponaRuntime implements AutoCloseable {
     private final Set<EponaConnection> connections = new LinkedHashSet<>();
     private boolean isClosed;
 
-    /** One that nobody shares yet. */
+    /** Creates a separate runtime. */
     public EponaRuntime() {
         this(new ClientRuntime());
     }
@@ -58,7 +56,7 @@ public final class EponaRuntime implements AutoCloseable {
             throw JmsErrors.of(ErrorCode.CLOSED, "the runtime of this factory is closed");
         }
         if (this != SHARED) {
-            // That of the process is never closed, and would keep what an application has failed to close.
+            // The default runtime is never closed, so it would retain connections that an application leaks.
             connections.add(connection);
         }
     }
@@ -73,10 +71,10 @@ public final class EponaRuntime implements AutoCloseable {
     }
 
     /**
-     * Closes all connections that were made with it, and refuses new ones. Blocks as {@link jakarta.jms.Connection#close} does,
-     * for one after the other.
+     * Closes all connections of this runtime, one after the other, and rejects new ones. Blocks like {@link
+     * jakarta.jms.Connection#close}.
      *
-     * @throws JMSException if one of them could not be closed in good order; all are closed nevertheless
+     * @throws JMSException if a connection did not close cleanly; all are closed regardless
      */
     @Override
     public void close() throws JMSException {

@@ -30,7 +30,10 @@ import jakarta.jms.TopicSession;
 import jakarta.jms.TopicSubscriber;
 import java.io.Serializable;
 
-/** A session of any kind: makes messages, producers and consumers. What it has going on is in its {@link SessionCore}. */
+/**
+ * A JMS session for all messaging domains: creates messages, producers and consumers. Its state is in its {@link
+ * SessionCore}.
+ */
 final class EponaSession implements QueueSession, TopicSession {
     private final SessionCore core;
     private final Domain domain;
@@ -145,7 +148,10 @@ final class EponaSession implements QueueSession, TopicSession {
         core.loaded().setListener(listener);
     }
 
-    /** For the thread of a server: calls the session's listener with each message that a connection consumer has loaded. */
+    /**
+     * Called by an application server: invokes the session's listener for each message that a connection consumer has
+     * loaded.
+     */
     @Override
     public void run() {
         Unchecked.run(() -> {

@@ -17,7 +17,10 @@ import jakarta.jms.XASession;
 import jakarta.jms.XATopicConnection;
 import jakarta.jms.XATopicSession;
 
-/** A connection whose XA sessions take part in distributed transactions; it can have others, too. Any thread. */
+/**
+ * A connection whose XA sessions take part in distributed transactions. It can also create ordinary sessions. Any
+ * thread.
+ */
 final class EponaXAConnection implements XAQueueConnection, XATopicConnection {
     private final EponaConnection connection;
 

@@ -18,9 +18,9 @@ import javax.naming.Referenceable;
 import javax.net.ssl.SSLContext;
 
 /**
- * Makes connections whose sessions take part in distributed transactions. A class apart from
- * {@link EponaConnectionFactory}, so that a server which looks at the interfaces of a factory never takes one for the
- * other. All else is as said there.
+ * Creates connections whose sessions take part in XA transactions. It is a separate class from {@link
+ * EponaConnectionFactory} so that an application server that inspects a factory's interfaces never confuses the two;
+ * otherwise it behaves the same.
  *
  * <p>Thread-safe.
  */
@@ -34,26 +34,25 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
 
     private final EponaConnectionFactory plain;
 
-    /** For a broker with default settings on this machine. */
+    /** Creates a factory for a local broker with default settings. */
     public EponaXAConnectionFactory() {
         this(EponaUri.DEFAULT);
     }
 
     /**
-     * For the brokers that the URI names.
+     * Creates a factory for the brokers that the URI names.
      *
-     * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
+     * @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid
      */
     public EponaXAConnectionFactory(String uri) {
         plain = new EponaConnectionFactory(uri);
     }
 
     /**
-     * For the brokers that the URI names, and a user that connections have unless they are given another one. A factory
-     * that is serialised loses the user.
+     * Creates a factory for the brokers that the URI names, with a default user. The credentials are not serialized.
      *
-     * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
-     * @throws jakarta.jms.JMSSecurityRuntimeException if no user can have such a name
+     * @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid
+     * @throws jakarta.jms.JMSSecurityRuntimeException if the user name is too long
      */
     public EponaXAConnectionFactory(String uri, String userName, String password) {
         plain = new EponaConnectionFactory(uri, userName, password);
@@ -63,7 +62,7 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
         this.plain = plain;
     }
 
-    /** As {@link EponaConnectionFactory#with}. */
+    /** See {@link EponaConnectionFactory#with}. */
     public EponaXAConnectionFactory with(EponaRuntime ownRuntime) {
         return new EponaXAConnectionFactory(plain.with(ownRuntime));
     }

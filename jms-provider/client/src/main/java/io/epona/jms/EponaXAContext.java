@@ -22,8 +22,8 @@ import java.io.Serializable;
 import javax.transaction.xa.XAResource;
 
 /**
- * The simplified API on a session that takes part in distributed transactions: what it does belongs to one between a start
- * and an end of its {@link XAResource}.
+ * The simplified API on an XA session: work between a start and an end of its {@link XAResource} belongs to that
+ * transaction.
  */
 final class EponaXAContext implements PoolableXAContext {
     private final EponaContext context;
@@ -33,7 +33,7 @@ final class EponaXAContext implements PoolableXAContext {
         this.context = context;
     }
 
-    /** @return the same for each call, but each call needs an open context */
+    /** @return the same instance on each call; the first call needs an open context */
     @Override
     public synchronized XAResource getXAResource() {
         if (resource == null) {

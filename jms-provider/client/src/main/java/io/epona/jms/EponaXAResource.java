@@ -15,8 +15,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * By which a transaction manager has the work of a session belong to its transactions. It outlives its session: as long as
- * a branch that the session has worked on is neither committed nor rolled back, it can be completed here. Any thread.
+ * The XAResource of a session. It outlives the session: a branch that the session took part in can be completed here
+ * even after the session is closed. Any thread.
  */
 final class EponaXAResource implements XAResource {
     private static final Xid[] NONE = new Xid[0];
@@ -26,9 +26,9 @@ final class EponaXAResource implements XAResource {
     private final SessionCore core;
     private final ClientLink link;
     private final SessionBranches branches;
-    /** 0 for what holds at the broker. */
+    /** 0 for the broker's default. */
     private volatile int timeoutSeconds;
-    /** That of the broker, 0 while nobody has asked. */
+    /** The broker's default; 0 until it has been queried. */
     private volatile int defaultSeconds;
 
     private volatile boolean isScanning;
@@ -39,14 +39,14 @@ final class EponaXAResource implements XAResource {
         this.branches = core.link().branches();
     }
 
-    /** That of a session, by which it is reached from now on. */
+    /** Creates the resource and registers it with the session. */
     static EponaXAResource of(SessionCore core) {
         EponaXAResource resource = new EponaXAResource(core);
         core.link().branches().setResource(resource);
         return resource;
     }
 
-    /** Asks the broker for something. */
+    /** A request to the broker. */
     private interface Call<T> {
         T call() throws JMSException, XAException;
     }
@@ -57,7 +57,7 @@ final class EponaXAResource implements XAResource {
         } catch (JMSException e) {
             throw failure(XAException.XAER_RMFAIL, e.getMessage(), e);
         } finally {
-            // A closed connection ends when nobody has this any more, which is not before a call on it has returned.
+            // A deferred close completes once this resource is unreachable, which must not happen during a call.
             Reference.reachabilityFence(this);
         }
     }
@@ -88,7 +88,7 @@ final class EponaXAResource implements XAResource {
                     case TMNOFLAGS -> BranchStart.BEGIN;
                     case TMJOIN -> BranchStart.JOIN;
                     case TMRESUME -> BranchStart.RESUME;
-                    default -> throw invalid("flags not allowed: method=start flags=" + flags);
+                    default -> throw invalid("invalid XA flags: method=start flags=" + flags);
                 };
         BranchXid branch = own(xid);
         call(() -> {
@@ -109,7 +109,7 @@ final class EponaXAResource implements XAResource {
                     case TMSUCCESS -> BranchEnd.SUCCESS;
                     case TMSUSPEND -> BranchEnd.SUSPEND;
                     case TMFAIL -> BranchEnd.FAIL;
-                    default -> throw invalid("flags not allowed: method=end flags=" + flags);
+                    default -> throw invalid("invalid XA flags: method=end flags=" + flags);
                 };
         BranchXid branch = own(xid);
         call(() -> {
@@ -143,12 +143,12 @@ final class EponaXAResource implements XAResource {
         complete(BranchVerb.FORGET, xid);
     }
 
-    /** All come at the start of a scan; there is nothing more to its end. */
+    /** Returns all Xids at the start of a scan, and none in later calls. */
     @Override
     public Xid[] recover(int flags) throws XAException {
         boolean isStart = (flags & TMSTARTRSCAN) != 0;
         if ((flags & ~SCAN_FLAGS) != 0) {
-            throw invalid("flags not allowed: method=recover flags=" + flags);
+            throw invalid("invalid XA flags: method=recover flags=" + flags);
         } else if (!isStart && !isScanning) {
             throw failure(XAException.XAER_PROTO, "no scan has been started: method=recover flags=" + flags, null);
         }
@@ -165,8 +165,8 @@ final class EponaXAResource implements XAResource {
     }
 
     /**
-     * The time-out of branches started from now on. If none was set it is the broker's, which is asked once and tells it to
-     * administrators alone where there are users; others get the one that brokers have unless they are told otherwise.
+     * The timeout of branches started from now on. If none was set, it is the broker's default, which is queried once.
+     * A broker that requires authentication discloses it only to administrators; other users get the built-in default.
      */
     @Override
     public int getTransactionTimeout() throws XAException {
@@ -182,7 +182,7 @@ final class EponaXAResource implements XAResource {
         return seconds == 0 ? defaultSeconds : seconds;
     }
 
-    /** Holds for branches started from now on; 0 is the broker's default. */
+    /** Applies to branches started from now on; 0 selects the broker's default. */
     @Override
     public boolean setTransactionTimeout(int seconds) throws XAException {
         if (seconds < 0) {

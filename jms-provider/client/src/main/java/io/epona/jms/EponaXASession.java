@@ -26,9 +26,9 @@ import java.io.Serializable;
 import javax.transaction.xa.XAResource;
 
 /**
- * A session that takes part in distributed transactions. Between a start and an end of its {@link XAResource} what it does
- * belongs to a transaction, which the transaction manager ends; at other times each send and each message received stands
- * for itself, as with {@link Session#AUTO_ACKNOWLEDGE}.
+ * An XA session. Work between a start and an end of its {@link XAResource} belongs to a transaction that the
+ * transaction manager completes. At other times each send and receive takes effect by itself, as with {@link
+ * Session#AUTO_ACKNOWLEDGE}.
  */
 final class EponaXASession implements XAQueueSession, XATopicSession {
     private final EponaSession session;

@@ -6,7 +6,7 @@ import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.Delivery;
 import jakarta.jms.MessageListener;
 
-/** A message for a listener. */
+/** One invocation of a consumer's message listener. */
 final class ListenerWork implements SessionWork {
     private final SessionCore session;
     private final EponaConsumer consumer;

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What connection consumers have loaded into a session, and the session's own listener, which {@link #run} calls with it on
- * a thread of the server. Guarded by the session's monitor.
+ * The messages that connection consumers have loaded into a session, and the session's own listener, which {@link #run}
+ * invokes on an application server's thread. Guarded by the session's monitor.
  */
 final class LoadedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(LoadedMessages.class);
@@ -41,7 +41,7 @@ final class LoadedMessages {
         }
     }
 
-    /** @throws jakarta.jms.IllegalStateException if the session receives in another way already */
+    /** @throws jakarta.jms.IllegalStateException if a consumer of the session has a listener */
     void setListener(MessageListener newListener) throws JMSException {
         monitor.lock();
         try {
@@ -64,18 +64,18 @@ final class LoadedMessages {
         }
     }
 
-    /** The session has these messages from now on. Lock held. */
+    /** Adds loaded messages. Lock held. */
     void add(ClientConsumer loaded) {
         assert monitor.isHeld();
         loads.add(loaded);
     }
 
     /**
-     * Calls the listener with each message, one after the other, and settles it as the session's mode says. Blocks while
-     * the connection is stopped or lost; returns when there is no message left or the session is closed. What is left when
-     * the thread is interrupted comes again, in the automatic modes.
+     * Invokes the listener for each message in turn, and settles it according to the session's mode. Blocks while the
+     * connection is stopped or lost; returns when no message is left or the session is closed. If the thread is
+     * interrupted, the remaining messages are redelivered in the automatic acknowledgement modes.
      *
-     * @throws jakarta.jms.IllegalStateException if there is no listener; the messages go back to the broker
+     * @throws jakarta.jms.IllegalStateException if there is no listener; the messages are requeued
      */
     void run() throws JMSException {
         monitor.lock();
@@ -87,7 +87,7 @@ final class LoadedMessages {
                 showNext();
             }
         } catch (InterruptedException e) {
-            // Nobody may run the session again.
+            // The server may never run this session again.
             session.onListenerFailed();
             Thread.currentThread().interrupt();
             throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
@@ -103,7 +103,7 @@ final class LoadedMessages {
         return JmsErrors.of(ErrorCode.ILLEGAL_STATE, "session has no message listener: method=Session.run");
     }
 
-    /** Whether there is a message, which may then have to wait. */
+    /** Whether a message is left, even if it cannot be delivered yet. */
     private boolean awaitNext() {
         while (!loads.isEmpty() && !receiving.hasLoaded(loads.peek())) {
             loads.poll();
@@ -125,7 +125,7 @@ final class LoadedMessages {
         }
     }
 
-    /** Null if the message is nothing for the listener. */
+    /** Returns null if the message has expired or cannot be decoded. */
     private EponaMessage decode(ClientConsumer load, Delivery delivery) {
         try {
             EponaMessage message = session.decode(load, delivery);
@@ -134,7 +134,7 @@ final class LoadedMessages {
             }
             session.discard(load, delivery);
         } catch (JMSException e) {
-            LOG.warn("message could not be given to a session's listener", e);
+            LOG.warn("message could not be delivered to a session's listener", e);
         }
         return null;
     }
@@ -148,7 +148,7 @@ final class LoadedMessages {
             called.onMessage(message);
             isConsumed = true;
         } catch (Throwable e) {
-            // Whatever a listener throws, the messages of the others go on.
+            // A failing listener must not stop the delivery of other messages.
             LOG.warn("listener failed: message={}", message, e);
         } finally {
             if (!isConsumed) {

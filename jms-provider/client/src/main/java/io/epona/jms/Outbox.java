@@ -18,8 +18,8 @@ import jakarta.jms.Message;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Sends the messages of a session: sets the headers, encodes, and waits for the broker or has a
- * completion listener told. A lock keeps apart the application's thread and a completion listener that sends.
+ * Sends the JMS messages of a session: sets the headers, encodes, and then waits for the broker or registers a
+ * completion listener. A lock serializes the application's thread and completion listeners that send.
  */
 final class Outbox {
     private static final int INITIAL_LENGTH = 4 * 1024;
@@ -41,9 +41,9 @@ final class Outbox {
     }
 
     /**
-     * Sends a message. Without a listener a persistent message is safe with the broker on return.
+     * Sends a message. Without a listener, the broker has confirmed a persistent message on return.
      *
-     * @param listener null to wait
+     * @param listener null for a synchronous send
      */
     void send(
             EponaProducer producer,

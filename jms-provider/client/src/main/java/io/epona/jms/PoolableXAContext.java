@@ -2,11 +2,12 @@ package io.epona.jms;
 
 import jakarta.jms.XAJMSContext;
 
-/** A context that tells a pool whether it is still of use. */
+/** An XA context that lets a pool check whether it is still usable. */
 public interface PoolableXAContext extends XAJMSContext {
     /**
-     * Whether the connection has failed for good or is closed; not during an outage that it still bridges. Known as soon as a
-     * call has failed for that, which may be before an exception listener hears of it. Does not ask the broker.
+     * Whether the connection has failed permanently or is closed; false while it is reconnecting. It is true as soon as
+     * a call has failed for that reason, which may be before the exception listener is notified. Does not contact the
+     * broker.
      */
     boolean hasFailed();
 

@@ -6,12 +6,12 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 import jakarta.jms.JMSException;
 
-/** Checks what an application gives as a message selector, as far as the broker does not. */
+/** Checks the encoding and size of a message selector; the broker checks its syntax. */
 final class Selectors {
     private Selectors() {}
 
     /**
-     * The selector as it travels: empty for none, which null stands for, too.
+     * Returns the selector's wire form, in which null becomes the empty string.
      *
      * @throws jakarta.jms.InvalidSelectorException if it does not fit its field
      */
@@ -21,7 +21,7 @@ final class Selectors {
         }
         if (!Utf8.isWhole(selector)) {
             throw JmsErrors.of(
-                    ErrorCode.INVALID_SELECTOR, "selector has half of a surrogate pair: selector=" + selector);
+                    ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
         }
         int length = Utf8.encode(selector).length;
         if (length > Protocol.MAX_SELECTOR_LENGTH) {

@@ -6,7 +6,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 
-/** How a message is sent. Immutable. */
+/** The delivery mode, priority and other options of a send. Immutable. */
 record SendOptions(
         int deliveryMode,
         int priority,
@@ -34,14 +34,14 @@ record SendOptions(
 
     SendOptions withDeliveryMode(int mode) throws JMSException {
         if (mode != DeliveryMode.PERSISTENT && mode != DeliveryMode.NON_PERSISTENT) {
-            throw refused("delivery mode not allowed: deliveryMode=" + mode + " allowed=1..2");
+            throw refused("invalid delivery mode: deliveryMode=" + mode + " allowed=1..2");
         }
         return new SendOptions(mode, priority, timeToLiveMs, deliveryDelayMs, isMessageIdDisabled, isTimestampDisabled);
     }
 
     SendOptions withPriority(int newPriority) throws JMSException {
         if (newPriority < 0 || newPriority > MAX_PRIORITY) {
-            throw refused("priority not allowed: priority=" + newPriority + " allowed=0.." + MAX_PRIORITY);
+            throw refused("invalid priority: priority=" + newPriority + " allowed=0.." + MAX_PRIORITY);
         }
         return new SendOptions(
                 deliveryMode, newPriority, timeToLiveMs, deliveryDelayMs, isMessageIdDisabled, isTimestampDisabled);

@@ -11,18 +11,19 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
- * How a session ends: its listeners first, which can use everything until they have returned, then what waits for the broker.
- * Each step can be taken by several threads, and lets none go on before it is done. Any thread; an interrupt ends nothing.
+ * Closes a session in steps: first it waits for listeners, which can use the session until they return, then it closes
+ * the session at the broker. Several threads may run each step, and none continues before the step is done. Any thread;
+ * interrupts are ignored.
  */
 final class SessionClosing {
-    /** How long a listener can wait for a message while something waits for the listener to close: twice that at most. */
+    /** While a close waits for a listener, a receive in that listener ends after at most twice this time. */
     private static final long RECEIVE_LIMIT_MS = 1_000;
 
     private final SessionCore session;
     private final SessionHost connection;
     private final SessionThread thread;
     private final Completions completions;
-    /** Held while the session ends at the broker. */
+    /** Held while the session is closed at the broker. */
     private final ReentrantLock ending = new ReentrantLock();
 
     SessionClosing(SessionCore session, SessionHost connection) {
@@ -32,7 +33,7 @@ final class SessionClosing {
         this.completions = session.completions();
     }
 
-    /** All steps for a session whose connection stays open. */
+    /** Runs all steps, for a session whose connection stays open. */
     void run() throws JMSException {
         session.refuseInListener("Session.close");
         endListeners();
@@ -46,13 +47,13 @@ final class SessionClosing {
         }
     }
 
-    /** Blocks until no message listener runs any more, nor ever will. */
+    /** Stops dispatch and blocks until no message listener is running. */
     void endListeners() {
         stopListening();
         awaitListener(null);
     }
 
-    /** Calls no more message listeners, and ends what waits for messages, be it in a listener. */
+    /** Stops dispatch and ends blocked receives, including those inside a listener. */
     void stopListening() {
         thread.stopListening();
         session.endReceives(null, true);
@@ -66,7 +67,10 @@ final class SessionClosing {
         }
     }
 
-    /** A consumer is being closed: blocks until its listener has returned, unless that is, or may wait for, the caller. */
+    /**
+     * For a consumer's close: blocks until its listener has returned, unless that is the caller or may be waiting for
+     * it.
+     */
     void endListener(ListenerSource consumer) {
         if (!thread.isCurrent() && !completions.isOwn()) {
             endReceivesOf(thread.current(consumer), true);
@@ -75,9 +79,9 @@ final class SessionClosing {
     }
 
     /**
-     * Blocks until a message listener, unless it is the caller, has returned.
+     * Blocks until a running message listener has returned, unless it is the caller.
      *
-     * @param consumer whose, or null for any
+     * @param consumer whose listener to wait for, null for any
      */
     void awaitListener(ListenerSource consumer) {
         await(timeoutMs -> thread.poll(consumer, timeoutMs), () -> thread.current(consumer));
@@ -89,8 +93,9 @@ final class SessionClosing {
     }
 
     /**
-     * Waits for listeners. They can go on receiving, but not wait for long any more: what they wait for may never come. Nor
-     * may a broker that has gone. Listeners that close each other's sessions would wait for ever: one of them does not.
+     * Waits for listeners. They can still receive, but their blocking calls are cut short, since the message or the
+     * broker that they wait for may never come. If listeners close each other's sessions, one stops waiting, to break
+     * the deadlock.
      */
     private void await(LongPredicate haveReturned, Supplier<Thread> listener) {
         ListenerThreads threads = connection.listenerThreads();
@@ -111,8 +116,8 @@ final class SessionClosing {
     }
 
     /**
-     * Ends the session at the broker. Blocks until acknowledgements are safe, or the time has passed. Completion listeners
-     * that have heard no outcome by now hear that it is not known.
+     * Closes the session at the broker. Blocks until acknowledgements are durable or the deadline passes. Unconfirmed
+     * asynchronous sends are reported with an unknown outcome.
      *
      * @param isConnectionClosing whether the connection is closed next
      */

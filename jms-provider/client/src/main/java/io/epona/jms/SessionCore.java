@@ -23,12 +23,15 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a session has going on: its thread, its consumers, its transaction, and its end. Any thread. */
+/**
+ * The state behind a JMS session, shared by its producers and consumers: acknowledgement mode, listener dispatch,
+ * transaction and close. Any thread.
+ */
 final class SessionCore {
     private static final Logger LOG = LoggerFactory.getLogger(SessionCore.class);
     /**
-     * After so many messages the decoder is replaced, before it gets old: in old objects each reference to a message is work for the
-     * garbage collector.
+     * The decoder is replaced after this many messages, before it is tenured: references stored in old objects cause
+     * work for the garbage collector.
      */
     private static final int FRESH_COUNT = 4_096;
 
@@ -73,17 +76,16 @@ final class SessionCore {
         return new SessionCore(connection, link, mode, false);
     }
 
-    /** One whose transactions are those of a transaction manager. */
+    /** Creates the state of an XA session. */
     static SessionCore external(SessionHost connection, ClientSession link) {
         return new SessionCore(connection, link, Session.SESSION_TRANSACTED, true);
     }
 
-    /** The connection's link to the broker. */
     ClientLink connectionLink() {
         return connection.link();
     }
 
-    /** How what is received now is to be acknowledged. Lock held. */
+    /** The acknowledgement mode for a message received now. Lock held. */
     int acknowledgeMode() {
         assert monitor.isHeld();
         return isExternal && !link.branches().work().isActive() ? Session.AUTO_ACKNOWLEDGE : mode;
@@ -94,7 +96,7 @@ final class SessionCore {
         if (isExternal) {
             throw JmsErrors.of(
                     ErrorCode.TRANSACTION_IN_PROGRESS,
-                    "transactions of an XA session are ended by their transaction manager: method=" + method);
+                    "only the transaction manager can complete the transactions of an XA session: method=" + method);
         }
     }
 
@@ -119,7 +121,7 @@ final class SessionCore {
         return loaded;
     }
 
-    /** Whether it still calls listeners. */
+    /** Whether it still dispatches to listeners. */
     boolean isOpen() {
         monitor.lock();
         try {
@@ -129,7 +131,7 @@ final class SessionCore {
         }
     }
 
-    /** Whether it is one of this connection's. */
+    /** Whether the session belongs to this connection. */
     boolean isOf(SessionHost other) {
         return connection == other;
     }
@@ -154,7 +156,7 @@ final class SessionCore {
         return decode(consumer, delivery, delivery.takeMessage());
     }
 
-    /** Decodes a message that may have to wait behind others yet. Lock held. */
+    /** Decodes a message without consuming it. Lock held. */
     EponaMessage peek(ClientConsumer consumer, Delivery delivery) throws JMSException {
         assert monitor.isHeld();
         return decode(consumer, delivery, delivery.message());
@@ -174,7 +176,7 @@ final class SessionCore {
         return message;
     }
 
-    /** Decodes a message that a browser shows: there is nothing to acknowledge. */
+    /** Decodes a browsed message, which needs no acknowledgement. */
     EponaMessage decodeBrowsed(Delivery browsed) throws JMSException {
         monitor.lock();
         try {
@@ -185,7 +187,7 @@ final class SessionCore {
         }
     }
 
-    /** Whether the session acknowledges by itself. */
+    /** Whether the session acknowledges automatically. */
     boolean isAutomatic() {
         monitor.lock();
         try {
@@ -196,7 +198,7 @@ final class SessionCore {
         }
     }
 
-    /** The application has done with a message, as far as the mode lets the session decide that. Lock held. */
+    /** Acknowledges a consumed message, if the mode is automatic. Lock held. */
     void settle(ClientConsumer consumer, Delivery delivery) {
         assert monitor.isHeld();
         int current = acknowledgeMode();
@@ -207,10 +209,10 @@ final class SessionCore {
         }
     }
 
-    /** In the automatic modes the message comes again; in the others that is for the application to decide. */
+    /** In the automatic modes the message is redelivered; in the others the application decides. */
     void onListenerFailed() {
         if (isAutomatic()) {
-            // The listener may have thrown because its thread was interrupted, which is of no interest to its message.
+            // The listener may have thrown because of an interrupt, which must not prevent the redelivery.
             boolean wasInterrupted = Thread.interrupted();
             try {
                 returnDeliveries();
@@ -229,13 +231,13 @@ final class SessionCore {
         link.transactions().acknowledgeOnly(consumer, delivery);
     }
 
-    /** A message that has expired is nothing for the application. Lock held. */
+    /** Discards an expired message. Lock held. */
     void discard(ClientConsumer consumer, Delivery delivery) {
         assert monitor.isHeld();
         link.receiving().expire(consumer, delivery);
     }
 
-    /** Blocks until all that the session has consumed is acknowledged, if its mode leaves that to the application. */
+    /** In the client and individual modes, acknowledges all consumed messages and blocks until that is durable. */
     void acknowledge() throws JMSException {
         checkOpen();
         if (mode == Session.CLIENT_ACKNOWLEDGE || mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
@@ -247,7 +249,7 @@ final class SessionCore {
         return open(destination, Destinations.source(destination, selector, isNoLocal));
     }
 
-    /** Opens a consumer of a subscription that has a name; one that is durable and not shared needs a client id. */
+    /** Opens a consumer of a named subscription; an unshared durable one needs a client id. */
     EponaConsumer openConsumer(EponaDestination topic, String name, String selector, SubscriptionTerms terms)
             throws JMSException {
         checkOpen();
@@ -278,7 +280,7 @@ final class SessionCore {
         throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
     }
 
-    /** The consumer is closed. */
+    /** Removes a closed consumer. */
     void remove(EponaConsumer consumer) {
         monitor.lock();
         try {
@@ -318,7 +320,7 @@ final class SessionCore {
         returnDeliveries();
     }
 
-    /** Blocks until the broker has back what was not acknowledged. */
+    /** Blocks until the broker has requeued the unacknowledged messages. */
     void returnDeliveries() throws JMSException {
         link.transactions().recover();
     }
@@ -328,20 +330,20 @@ final class SessionCore {
         if (isTransacted() != isRequired) {
             throw JmsErrors.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "session's mode does not allow this: method=" + method + " transacted=" + isTransacted());
+                    "method not allowed in this session mode: method=" + method + " transacted=" + isTransacted());
         }
     }
 
-    /** @throws jakarta.jms.IllegalStateException if any listener of this session calls */
+    /** @throws jakarta.jms.IllegalStateException if called from any listener of this session */
     void refuseInListener(String method) throws JMSException {
         thread.refuseInListener(method);
         completions.refuseInListener(method);
     }
 
     /**
-     * A session with a listener is its listeners' alone once messages flow. Lock held.
+     * Once delivery has started, a session with a message listener is reserved for its listeners. Lock held.
      *
-     * @throws jakarta.jms.IllegalStateException if a consumer has a message listener, and no listener calls
+     * @throws jakarta.jms.IllegalStateException if a consumer has a message listener and the caller is not a listener
      */
     void refuseBesideListeners(String method) throws JMSException {
         assert monitor.isHeld();
@@ -351,17 +353,17 @@ final class SessionCore {
         }
     }
 
-    /** Blocks until no message listener runs, as long as the connection is being stopped. */
+    /** Blocks until no message listener is running, as long as the connection is being stopped. */
     void awaitPause() throws JMSException {
         if (!completions.isOwn()) {
-            // A message listener may wait for the completion listener that calls.
+            // Skipped in a completion listener, because a message listener may be waiting for it.
             thread.awaitPause();
         }
     }
 
     /**
-     * Ends the session. Blocks until listeners that run have returned, which can use the session until then, completion
-     * listeners have been called, and acknowledgements are safe. So does a second call.
+     * Closes the session. Blocks until running listeners have returned, which can use the session until then,
+     * completion listeners have been called, and acknowledgements are durable. A second call waits too.
      */
     void close() throws JMSException {
         closing.run();
@@ -376,10 +378,10 @@ final class SessionCore {
     }
 
     /**
-     * Ends receives that wait.
+     * Makes blocked receives return null.
      *
-     * @param receiver the thread in which they do, or null for any
-     * @param isAtOnce whether those end, too, that did not wait yet when this was called before
+     * @param receiver the receiving thread, null for any
+     * @param isAtOnce whether to end even those that were not yet blocked at the previous call
      */
     void endReceives(Thread receiver, boolean isAtOnce) {
         monitor.lock();
@@ -392,10 +394,10 @@ final class SessionCore {
     }
 
     /**
-     * Refuses all calls from now on, and blocks until receives have returned. That needs no deadline of its own: a receive on
-     * a closed consumer at most finishes a request, which the request timeout bounds.
+     * Rejects all further calls, and blocks until receives have returned. That needs no deadline: a receive on a closed
+     * consumer at most finishes a request, which the request timeout bounds.
      *
-     * @return false if it was closed before
+     * @return false if it was already closed
      */
     boolean markClosed() {
         monitor.lock();

@@ -6,16 +6,15 @@ import io.epona.jms.message.ObjectFilter;
 import jakarta.jms.JMSException;
 import java.util.List;
 
-/** The connection of a session, as that needs it. Any thread. */
+/** The operations of a JMS connection that its sessions need. Any thread. */
 interface SessionHost {
     ClientLink link();
 
-    /** Those that call the listeners of its sessions. */
     ListenerThreads listenerThreads();
 
     Temporaries temporaries();
 
-    /** Of which classes the objects of received messages may be. */
+    /** The allow-list for deserializing received object messages. */
     ObjectFilter objectFilter();
 
     /** @throws jakarta.jms.IllegalStateException if there is no client id */
@@ -24,6 +23,6 @@ interface SessionHost {
     /** The sessions that are open, or being closed. */
     List<SessionCore> sessions();
 
-    /** A session is closed. */
+    /** Removes a closed session. */
     void remove(SessionCore session);
 }

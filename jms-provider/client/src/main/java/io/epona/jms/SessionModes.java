@@ -16,13 +16,13 @@ final class SessionModes {
         return mode;
     }
 
-    /** @throws JMSException if there is no such mode */
+    /** @throws JMSException if the mode is invalid */
     static void requireMode(int mode) throws JMSException {
         boolean isStandard = mode >= Session.SESSION_TRANSACTED && mode <= Session.DUPS_OK_ACKNOWLEDGE;
         if (!isStandard && mode != EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
             throw JmsErrors.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "session mode not allowed: mode=" + mode + " allowed=0..3," + EponaJms.INDIVIDUAL_ACKNOWLEDGE);
+                    "invalid session mode: mode=" + mode + " allowed=0..3," + EponaJms.INDIVIDUAL_ACKNOWLEDGE);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.epona.jms;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A connection that several contexts use; the last one is to close it. Thread-safe. */
+/** A reference-counted connection that several contexts share; the last one closes it. Thread-safe. */
 final class SharedConnection {
     private final EponaConnection connection;
     private final AtomicInteger userCount = new AtomicInteger(1);
@@ -20,7 +20,7 @@ final class SharedConnection {
         return this;
     }
 
-    /** Returns whether nobody is left who uses it, so that it is to be closed. */
+    /** Returns whether this was the last user, which must close the connection. */
     boolean removeUser() {
         return userCount.decrementAndGet() == 0;
     }

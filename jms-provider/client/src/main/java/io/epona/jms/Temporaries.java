@@ -8,7 +8,7 @@ import io.epona.jms.link.TemporaryNames;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 
-/** Makes the temporary destinations of a connection. Any thread. */
+/** Creates and deletes the temporary queues and topics of a connection. Any thread. */
 final class Temporaries implements TemporaryOwner {
     private final TemporaryNames names;
 

@@ -3,16 +3,16 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsErrors;
 import jakarta.jms.JMSException;
 
-/** Calls the classic API and turns its exceptions into those of the simplified one. */
+/** Calls the classic API and converts its checked exceptions to the simplified API's runtime exceptions. */
 final class Unchecked {
     private Unchecked() {}
 
-    /** Something with a result. */
+    /** A call that returns a value. */
     interface Call<T> {
         T call() throws JMSException;
     }
 
-    /** Something without a result. */
+    /** A call that returns nothing. */
     interface Action {
         void run() throws JMSException;
     }

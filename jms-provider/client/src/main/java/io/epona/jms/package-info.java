@@ -1,6 +1,6 @@
 /**
- * The client's public API. Entry type: {@link io.epona.jms.EponaConnectionFactory}. Destinations are values:
- * {@link io.epona.jms.destination.EponaDestination#parse} makes one from text. The other classes put the interfaces of Jakarta
- * Messaging on top of {@link io.epona.jms.link}; their state is guarded by the monitor of their session.
+ * The client's public API. Entry type: {@link io.epona.jms.EponaConnectionFactory}. Destinations are value objects:
+ * {@link io.epona.jms.destination.EponaDestination#parse} creates one from text. The other classes implement the
+ * Jakarta Messaging interfaces on top of {@link io.epona.jms.link}; their state is guarded by their session's monitor.
  */
 package io.epona.jms;

@@ -15,7 +15,7 @@ final class AdminPaging {
 
     private AdminPaging() {}
 
-    /** Asks for a page of rows. */
+    /** Requests the page that follows a row, or the first page for null. */
     interface Pages {
         Administration.Page after(Administration.Row row) throws JMSException;
     }
@@ -29,7 +29,7 @@ final class AdminPaging {
         }
     }
 
-    /** One request. */
+    /** One request of a bulk operation. */
     interface Step {
         Handled run(Place place, int limit) throws JMSException;
     }

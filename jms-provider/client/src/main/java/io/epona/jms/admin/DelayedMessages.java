@@ -8,8 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The messages of a queue that wait for their time: because their senders have delayed them, or for their next delivery. Any
- * thread, as {@link EponaAdmin}.
+ * The messages of a queue that wait for a delivery delay or a redelivery delay. Thread-safe, like {@link EponaAdmin}.
  */
 public final class DelayedMessages {
     private static final long CANCELLED = -1;
@@ -24,25 +23,28 @@ public final class DelayedMessages {
         this.queue = queue;
     }
 
-    /** Shows each with {@code messageId}, {@code dueMs}, {@code deliveries} and what else the manual names. */
+    /**
+     * Passes a row for each message to the consumer, with {@code messageId}, {@code dueMs}, {@code deliveries} and the
+     * other columns that the manual lists.
+     */
     public void forEach(Consumer<Map<String, Object>> consumer) throws JMSException {
         admin.forEachRow("delayedMessages", "queue://" + queue, consumer);
     }
 
     /**
-     * Has messages wait until another time.
+     * Changes the delivery time of messages.
      *
-     * @param selector which ones, such as {@code JMSMessageID = 'ID:...'}; empty for all
-     * @param due null for no longer
-     * @param limit of messages
-     * @param progress is told now and then how many were moved so far
+     * @param selector a message selector, such as {@code JMSMessageID = 'ID:...'}; empty for all
+     * @param due the new delivery time; null to deliver now
+     * @param limit the maximum number of messages
+     * @param progress periodically receives the number rescheduled so far
      */
     public MessagesHandled reschedule(String selector, Instant due, long limit, LongConsumer progress)
             throws JMSException {
         return handle(selector, due == null ? 0 : Math.max(1, due.toEpochMilli()), limit, progress);
     }
 
-    /** Removes messages; as {@link #reschedule}. */
+    /** Removes delayed messages; the parameters are those of {@link #reschedule}. */
     public MessagesHandled cancel(String selector, long limit, LongConsumer progress) throws JMSException {
         return handle(selector, CANCELLED, limit, progress);
     }

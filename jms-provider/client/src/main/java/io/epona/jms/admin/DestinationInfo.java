@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A queue or topic as it was when the broker was asked. The numbers of a topic are the sums of its subscriptions'.
+ * A snapshot of a queue or topic. A topic's counts are the sums over its subscriptions.
  *
- * @param isQueue whether it is a queue
- * @param messages how many there are, those in flight included
+ * @param isQueue true for a queue, false for a topic
+ * @param messages the number of messages, including those in flight
  * @param inFlight messages that consumers have received and not acknowledged
- * @param delayed messages that are not to be delivered yet
- * @param bytes of the messages, encoded
- * @param subscriptions of a topic, durable or not
- * @param properties that it was given for itself, in the order of keys; what is not here is as the broker's settings say
+ * @param delayed messages that are not yet due for delivery
+ * @param bytes the encoded size of the messages
+ * @param subscriptions the number of a topic's subscriptions, durable or not
+ * @param properties its own properties, sorted by key; the broker's settings apply to all other keys
  */
 public record DestinationInfo(
         boolean isQueue,
@@ -30,12 +30,12 @@ public record DestinationInfo(
         properties = Collections.unmodifiableMap(new TreeMap<>(properties));
     }
 
-    /** Who is paused: {@code senders}, {@code receivers} or {@code both}; empty for nobody. */
+    /** Which clients are paused: {@code senders}, {@code receivers} or {@code both}; empty for none. */
     public String paused() {
         return properties.getOrDefault("paused", "");
     }
 
-    /** Why they are; empty if nobody has said so. */
+    /** The reason for the pause; empty if none was given. */
     public String pauseReason() {
         return properties.getOrDefault("pauseReason", "");
     }

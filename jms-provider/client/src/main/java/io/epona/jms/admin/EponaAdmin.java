@@ -24,14 +24,15 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Administers a broker: lists, creates and deletes queues and topics, removes messages and moves them. A broker that has
- * users wants one with the role {@code admin} or with rights to administer. What a method reports as done is durable.
+ * Administers a broker: lists, creates and deletes queues and topics, and purges, moves and replays messages. If the
+ * broker requires authentication, the user needs the role {@code admin} or administrative permissions. A change is
+ * durable when its method returns.
  *
- * <p>Any thread. Methods block until the broker has answered, over a lost connection, too; if an answer was lost with a
- * connection, some of the messages handled may not be counted, and a limit may be exceeded by a thousand at most.
+ * <p>Thread-safe. Methods block until the broker responds, through a reconnect too. If a response is lost with a
+ * connection, some processed messages may not be counted, and a limit may be exceeded by up to a thousand.
  */
 public final class EponaAdmin implements AutoCloseable {
-    /** As many as are wanted: all. */
+    /** The limit that selects all matching messages. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     private static final int PAGE_ROWS = 500;
@@ -44,7 +45,7 @@ public final class EponaAdmin implements AutoCloseable {
         this.administration = session.administration();
     }
 
-    /** Connects without a user. */
+    /** Connects anonymously. */
     public static EponaAdmin connect(String uri) throws JMSException {
         return connect(uri, null, null);
     }
@@ -52,13 +53,13 @@ public final class EponaAdmin implements AutoCloseable {
     /**
      * Connects as a user.
      *
-     * @param uri as for connection factories
-     * @throws IllegalArgumentException with code {@code EPONA-1014}, saying what is wrong with the URI
+     * @param uri a connection URI, as for connection factories
+     * @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
         ClientLink link = ClientLink.connect(new Way(parse(uri), Credentials.of(userName, password)), failure -> {
-            // Whoever calls next hears of it.
+            // The next call reports the failure.
         });
         boolean isOpen = false;
         try {
@@ -82,9 +83,9 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Shows all queues and topics in the order of their names, queues first; they are fetched page by page.
+     * Passes each queue and then each topic to the consumer, in name order. They are fetched page by page.
      *
-     * @param pattern of names, with {@code *} for a word and {@code #} for any number of words; empty for all
+     * @param pattern a name pattern, with {@code *} for one word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
         AdminPaging.pages(
@@ -92,7 +93,7 @@ public final class EponaAdmin implements AutoCloseable {
                 row -> consumer.accept(info(row)));
     }
 
-    /** All queues and topics whose names fit a pattern, as {@link #forEachDestination} shows them. */
+    /** Returns all queues and topics that match a pattern, in the order of {@link #forEachDestination}. */
     public List<DestinationInfo> destinations(String pattern) throws JMSException {
         List<DestinationInfo> infos = new ArrayList<>();
         forEachDestination(pattern, infos::add);
@@ -100,12 +101,13 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Shows what the broker tells of itself, in rows with values by name: numbers, text, true and false. The manual's page on
-     * monitoring has the reports and what they say. A broker with users wants the role {@code admin} or {@code monitor}.
+     * Passes each row of a broker report to the consumer. A row maps column names to numbers, strings and booleans. The
+     * manual's monitoring page describes the reports. If the broker requires authentication, the user needs the role
+     * {@code admin} or {@code monitor}.
      *
      * @param report {@code status}, {@code destinations} and so on
-     * @param about what it is to tell of, empty for everything
-     * @throws JMSException with code {@code EPONA-5001} if the broker does not have such a report
+     * @param about the subject to which the report is restricted, empty for everything
+     * @throws JMSException with code {@code EPONA-5001} if there is no such report
      */
     public void forEachRow(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
         requireVersion(Protocol.REPORT_VERSION);
@@ -121,15 +123,15 @@ public final class EponaAdmin implements AutoCloseable {
         if (link.protocolVersion() < version) {
             throw JmsErrors.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for that: protocolVersion=" + link.protocolVersion() + " wanted=" + version);
+                    "broker is too old for this operation: protocolVersion=" + link.protocolVersion() + " wanted=" + version);
         }
     }
 
     /**
-     * Closes a connection of a client for good: what it has not acknowledged goes to others, and its application hears of it as
-     * a failure with code {@code EPONA-1017}.
+     * Closes a client's connection permanently. Its unacknowledged messages are requeued, and its application gets a
+     * failure with code {@code EPONA-1017}.
      *
-     * @param connection as the reports {@code connections} and {@code consumers} name it
+     * @param connection its id in the reports {@code connections} and {@code consumers}
      * @throws JMSException with code {@code EPONA-5002} if there is no such connection
      */
     public void closeConnection(String connection) throws JMSException {
@@ -147,7 +149,7 @@ public final class EponaAdmin implements AutoCloseable {
         return find(DestinationKind.TOPIC, name);
     }
 
-    /** Names that are also patterns fit more than themselves, so it is looked for among those. */
+    /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
         AdminPaging.pages(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
@@ -191,66 +193,67 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Has the broker read its users and their rights again, as it does by itself a moment after their files have changed. On
-     * return they are in force.
+     * Reloads the broker's users and permissions, which it also does by itself shortly after their files change. They
+     * are in effect on return.
      *
-     * @throws JMSException with code {@code EPONA-5003} if a file has a mistake, which the text describes; then everything stays
-     *     as it was
+     * @throws JMSException with code {@code EPONA-5003} if a file is invalid; then nothing changes
      */
     public void reload() throws JMSException {
         if (link.protocolVersion() < Protocol.RELOAD_VERSION) {
             throw JmsErrors.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old, start it again instead: protocolVersion=" + link.protocolVersion());
+                    "broker is too old to reload, restart it instead: protocolVersion=" + link.protocolVersion());
         }
         administration.reload();
     }
 
     /**
-     * Has the leader of a cluster step down. Returns before the next one is elected; does nothing if the term has ended.
+     * Makes the leader of a cluster step down. Returns before the next one is elected; does nothing if the term has
+     * ended.
      *
-     * @param term the leader's, from the report {@code cluster}
-     * @throws JMSException with code {@code EPONA-5003} if the other nodes are no quorum, or the broker is not clustered
+     * @param term the leader's term, from the report {@code cluster}
+     * @throws JMSException with code {@code EPONA-5003} if the other nodes do not form a quorum, or the broker is not
+     *     clustered
      */
     public void stepDown(long term) throws JMSException {
         requireVersion(Protocol.STEP_DOWN_VERSION);
         administration.stepDown(term);
     }
 
-    /** Creates a queue; one that exists stays as it is. */
+    /** Creates a queue, unless it exists. */
     public void createQueue(String name) throws JMSException {
         administration.create(DestinationKind.QUEUE, name);
     }
 
-    /** Creates a topic; one that exists stays as it is. */
+    /** Creates a topic, unless it exists. */
     public void createTopic(String name) throws JMSException {
         administration.create(DestinationKind.TOPIC, name);
     }
 
     /**
-     * Gives a queue properties that count more than the broker's settings for its name. What is not named stays as it is.
+     * Sets properties of a queue, which override the broker's settings for its name. Other properties are unchanged.
      *
-     * @param isToBeCreated whether to create the queue if there is none
-     * @param changes values by key, as in the broker's configuration: {@code maxDeliveries} and so on; null takes the key
-     *     back, so that the settings hold again
-     * @throws JMSException with code {@code EPONA-2010} if a key or value is not allowed; then nothing is changed
-     * @throws jakarta.jms.InvalidDestinationException if there is no such queue, nor is one to be created
+     * @param isToBeCreated whether to create the queue if it does not exist
+     * @param changes values by key, as in the broker's configuration: {@code maxDeliveries} and so on; a null value
+     *     removes the override
+     * @throws JMSException with code {@code EPONA-2010} if a key or value is invalid; then nothing changes
+     * @throws jakarta.jms.InvalidDestinationException if the queue does not exist and is not to be created
      */
     public void setQueueProperties(String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
         administration.setProperties(DestinationKind.QUEUE, name, isToBeCreated, new HashMap<>(changes));
     }
 
-    /** Likewise for a topic; its subscriptions have its properties. */
+    /** Like {@link #setQueueProperties}, for a topic. Its subscriptions inherit the properties. */
     public void setTopicProperties(String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
         administration.setProperties(DestinationKind.TOPIC, name, isToBeCreated, new HashMap<>(changes));
     }
 
     /**
-     * Pauses a queue. Who sends to it waits until it is resumed or the send's time is up, and then gets an exception with the
-     * reason; who receives gets nothing. What consumers have already can be acknowledged and committed. A second call takes the
-     * place of the first.
+     * Pauses a queue. Sends block until it is resumed, or time out with an exception that gives the reason; consumers
+     * receive nothing. Messages already delivered can still be acknowledged and committed. A second call replaces the
+     * first.
      *
      * @param reason shown to senders and administrators; may be empty
      * @throws jakarta.jms.InvalidDestinationException if there is no such queue
@@ -259,17 +262,17 @@ public final class EponaAdmin implements AutoCloseable {
         setQueueProperties(name, false, pause(who.label(), reason));
     }
 
-    /** Likewise for a topic and its subscriptions; those to patterns go on. */
+    /** Like {@link #pauseQueue}, for a topic and its subscriptions. Wildcard subscriptions are not paused. */
     public void pauseTopic(String name, Paused who, String reason) throws JMSException {
         setTopicProperties(name, false, pause(who.label(), reason));
     }
 
-    /** Ends a pause, for everybody. */
+    /** Resumes a paused queue, for senders and receivers. */
     public void resumeQueue(String name) throws JMSException {
         setQueueProperties(name, false, pause(null, null));
     }
 
-    /** Likewise. */
+    /** Resumes a paused topic, for senders and receivers. */
     public void resumeTopic(String name) throws JMSException {
         setTopicProperties(name, false, pause(null, null));
     }
@@ -284,13 +287,13 @@ public final class EponaAdmin implements AutoCloseable {
     /**
      * Deletes a queue.
      *
-     * @param isForced whether also if it is in use: then its messages are dropped, those in flight included, and its consumers
-     *     connect again, to a new queue if the broker creates one on first use
-     * @return how many messages were dropped
-     * @throws JMSException with code {@code EPONA-2007} if there is none, {@code EPONA-2005} if it is in use
+     * @param isForced whether to delete it even if it is in use: its messages are dropped, including those in flight,
+     *     and its consumers reconnect, to a new queue if the broker creates one on first use
+     * @return the number of messages dropped
+     * @throws JMSException with code {@code EPONA-2007} if it does not exist, {@code EPONA-2005} if it is in use
      */
     public long deleteQueue(String name, boolean isForced) throws JMSException {
-        // What is long is emptied step by step, so that the broker need not stop for it.
+        // Purge in batches first, so that a long queue does not stall the broker.
         long purged = isForced
                 ? purge(selection(name, ""), true, NO_LIMIT, count -> {}).count()
                 : 0;
@@ -300,22 +303,23 @@ public final class EponaAdmin implements AutoCloseable {
     /**
      * Deletes a topic.
      *
-     * @param isForced whether also if it has subscriptions, durable ones included, which are deleted with their messages
-     * @return how many messages were dropped, in all subscriptions together
-     * @throws JMSException with code {@code EPONA-2007} if there is none, {@code EPONA-2005} if it is in use
+     * @param isForced whether to delete it even if it has subscriptions, including durable ones, which are deleted with
+     *     their messages
+     * @return the number of messages dropped from all subscriptions
+     * @throws JMSException with code {@code EPONA-2007} if it does not exist, {@code EPONA-2005} if it is in use
      */
     public long deleteTopic(String name, boolean isForced) throws JMSException {
         return administration.delete(DestinationKind.TOPIC, name, isForced);
     }
 
     /**
-     * Removes messages of a queue that are there now and not in flight, those whose delivery is delayed included. Those that
-     * have expired are left to the broker.
+     * Removes messages that are in a queue now, including delayed ones but not those in flight. Expired messages are
+     * left to the broker's expiry handling.
      *
-     * @param selector which ones; empty for all
-     * @param limit of messages
-     * @param progress is told now and then how many were removed so far
-     * @return how many were removed, and how many were left because they are in flight
+     * @param selector a message selector; empty for all
+     * @param limit the maximum number of messages
+     * @param progress periodically receives the number removed so far
+     * @return the number removed, and the number skipped because they are in flight
      */
     public MessagesHandled purge(String queue, String selector, long limit, LongConsumer progress) throws JMSException {
         return purge(selection(queue, selector), false, limit, progress);
@@ -327,14 +331,14 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Moves messages of a queue that are there now and not in flight to the end of another. They keep all that they were sent
-     * with but their destination, a delay included, and count as not delivered before. Those that have expired are left to the
-     * broker.
+     * Moves messages that are in a queue now, except those in flight, to the end of another. They keep everything they
+     * were sent with, including a delivery delay, except their destination; their delivery count is reset. Expired
+     * messages are left to the broker's expiry handling.
      *
-     * @param selector which ones; empty for all
-     * @param limit of messages
-     * @param progress is told now and then how many were moved so far
-     * @return how many were moved, and how many were left because they are in flight
+     * @param selector a message selector; empty for all
+     * @param limit the maximum number of messages
+     * @param progress periodically receives the number moved so far
+     * @return the number moved, and the number skipped because they are in flight
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
@@ -348,43 +352,47 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Has messages of the past come again, whether they were consumed or not, as {@link #continueReplay} does.
+     * Replays retained messages, whether or not they were consumed: {@link #beginReplay} followed by {@link
+     * #continueReplay}.
      *
-     * @param progress is told now and then how many have come so far
-     * @return how many came
-     * @throws JMSException with code {@code EPONA-5003} if the times are not in the past, or the messages are not kept any more
+     * @param progress periodically receives the number replayed so far
+     * @return the number of messages replayed
+     * @throws JMSException with code {@code EPONA-5003} if the time range is not in the past, or the messages are no
+     *     longer retained
      */
     public long replay(Replay replay, LongConsumer progress) throws JMSException {
         return continueReplay(replay, beginReplay(replay), progress);
     }
 
     /**
-     * Begins a replay without doing any of it.
+     * Registers a replay without replaying any message yet.
      *
-     * @return its number, by which {@link #continueReplay} does it
-     * @throws JMSException as {@link #replay}
+     * @return its number, for {@link #continueReplay}
+     * @throws JMSException for the same reasons as {@link #replay}
      */
     public long beginReplay(Replay replay) throws JMSException {
         return namedReplay("", replay).begin().number();
     }
 
     /**
-     * Does what is left of a replay. Each message comes once, whoever began it and however that ended: the broker knows how far
-     * it is, for an hour after it was left alone, or as long as it is set to remember outcomes of transactions.
+     * Runs the rest of a replay. Each message is replayed once, no matter which client started the replay or how that
+     * ended: the broker remembers the progress of an idle replay for an hour, or as long as it is configured to
+     * remember transaction outcomes.
      *
-     * @param replay as it was begun; the times do not matter any more
-     * @param number of the replay
-     * @param progress is told now and then how many have come since this call
-     * @return how many came
+     * @param replay the replay as it was started; its times are ignored
+     * @param number the replay's number
+     * @param progress periodically receives the number replayed by this call so far
+     * @return the number of messages replayed by this call
      */
     public long continueReplay(Replay replay, long number, LongConsumer progress) throws JMSException {
         return namedReplay("", replay).finish(number, progress);
     }
 
     /**
-     * A replay that a program which was ended finds again, without having kept its number.
+     * Returns a replay that a restarted program can resume by name, without having stored its number.
      *
-     * @param name tells it from others with the same source, selector and target; empty for one that is not to be found again
+     * @param name distinguishes it from others with the same source, selector and target; empty if it need not be found
+     *     again
      */
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
         requireVersion(Protocol.REPLAY_VERSION);
@@ -394,31 +402,32 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
-     * Moves a durable subscription, which has no consumers, to a point in its topic's history. Backwards, consumed messages come
-     * again and none is removed; forwards, those before the point are. Returns when that is done, or has taken five seconds.
+     * Moves a durable subscription that has no consumers to a position in its topic's history. Seeking backwards
+     * redelivers consumed messages and removes none; seeking forwards removes those before the position. Returns when
+     * that is done, or after five seconds.
      *
-     * @param clientId of the subscription; empty if there is only one of its name
-     * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h}, or the
-     *     id of a message
-     * @throws JMSException with code {@code EPONA-5003} if it cannot begin there, {@code EPONA-3001} if it is in use, {@code
-     *     EPONA-3002} if there is none
+     * @param clientId the subscription's client id; may be empty if its name is unique
+     * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h},
+     *     or a message id
+     * @throws JMSException with code {@code EPONA-5003} if the position is not available, {@code EPONA-3001} if the
+     *     subscription is in use, {@code EPONA-3002} if it does not exist
      */
     public void seek(String clientId, String subscription, String point) throws JMSException {
         requireVersion(Protocol.BEGINNING_VERSION);
         administration.seek(clientId, subscription, Beginning.parse(point));
     }
 
-    /** The messages of a queue that wait for their time, to be listed, moved in time, or removed. */
+    /** Gives access to the delayed messages of a queue, to list, reschedule or cancel them. */
     public DelayedMessages delayed(String queue) throws JMSException {
         requireVersion(Protocol.BEGINNING_VERSION);
         return new DelayedMessages(this, administration, queue);
     }
 
     /**
-     * Has the broker send a message whenever it is due. The report {@code schedules} has them all.
+     * Creates a cron schedule on which the broker sends a message. The report {@code schedules} lists them.
      *
-     * @throws JMSException with code {@code EPONA-5003} if the line is not understood or never comes due, or there is one of this
-     *     name
+     * @throws JMSException with code {@code EPONA-5003} if the cron expression is invalid or never fires, or the name
+     *     is taken
      */
     public void createSchedule(Schedule schedule) throws JMSException {
         requireVersion(Protocol.BEGINNING_VERSION);
@@ -437,13 +446,17 @@ public final class EponaAdmin implements AutoCloseable {
                 schedule.properties());
     }
 
-    /** @throws JMSException with code {@code EPONA-5003} if there is none of this name */
+    /**
+     * Deletes a schedule.
+     *
+     * @throws JMSException with code {@code EPONA-5003} if there is no such schedule
+     */
     public void deleteSchedule(String name) throws JMSException {
         requireVersion(Protocol.BEGINNING_VERSION);
         administration.deleteSchedule(name);
     }
 
-    /** Ends the connection. */
+    /** Closes the connection. */
     @Override
     public void close() {
         link.close();

@@ -1,10 +1,10 @@
 package io.epona.jms.admin;
 
 /**
- * What was done to the messages of a queue.
+ * The result of a bulk operation on the messages of a queue.
  *
- * @param count of messages that were removed or moved
- * @param leftInFlight messages that were meant, too, but are with a consumer or locked by a branch, and were left alone;
- *     if a limit ended it, those that came before
+ * @param count the number of messages removed or moved
+ * @param leftInFlight matching messages that were skipped because a consumer or an XA branch holds them; counted only
+ *     up to where the limit was reached
  */
 public record MessagesHandled(long count, long leftInFlight) {}

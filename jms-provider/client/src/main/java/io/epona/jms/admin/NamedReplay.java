@@ -8,18 +8,19 @@ import jakarta.jms.JMSException;
 import java.util.function.LongConsumer;
 
 /**
- * A replay that the broker knows by a name until it is finished, or was left alone for as long as {@link
- * EponaAdmin#continueReplay} says. A broker before wire protocol version 12 keeps no names. Any thread, as {@link EponaAdmin}.
+ * A replay that the broker remembers by name until it is finished, or has been idle for the time given at {@link
+ * EponaAdmin#continueReplay}. Brokers before wire protocol version 12 do not store names. Thread-safe, like {@link
+ * EponaAdmin}.
  */
 public final class NamedReplay {
     private final Administration administration;
     private final Administration.Past past;
 
     /**
-     * What {@link NamedReplay#begin} has come to.
+     * The result of {@link NamedReplay#begin}.
      *
-     * @param number of the replay
-     * @param isResumed whether it was begun earlier, and has the times of then
+     * @param number the replay's number
+     * @param isResumed whether it was started earlier, in which case it keeps its original time range
      */
     public record Start(long number, boolean isResumed) {}
 
@@ -36,9 +37,9 @@ public final class NamedReplay {
     }
 
     /**
-     * Finds the unfinished replay of this name, or begins one; does none of it.
+     * Finds the unfinished replay of this name, or registers a new one, without replaying any message yet.
      *
-     * @throws JMSException as {@link EponaAdmin#replay}
+     * @throws JMSException for the same reasons as {@link EponaAdmin#replay}
      */
     public Start begin() throws JMSException {
         Handled handled = administration.replay(past, Place.START);
@@ -46,11 +47,11 @@ public final class NamedReplay {
     }
 
     /**
-     * Does what is left of a replay, and then frees the name if it stands for that one.
+     * Runs the rest of a replay, then releases the name if it refers to that replay.
      *
-     * @param number of the replay
-     * @param progress is told now and then how many have come since this call
-     * @return how many came
+     * @param number the replay's number
+     * @param progress periodically receives the number replayed by this call so far
+     * @return the number of messages replayed by this call
      */
     public long finish(long number, LongConsumer progress) throws JMSException {
         long count = 0;
@@ -63,13 +64,13 @@ public final class NamedReplay {
             isComplete = handled.isComplete();
             progress.accept(count);
         }
-        // The name outlives the last message: a program that never heard of the end would else replay all of them
-        // twice.
+        // The name outlives the last message; otherwise a program that missed the final response would replay
+        // everything twice.
         forget(number);
         return count;
     }
 
-    /** Gives up the unfinished replay of this name, if there is one, so that {@link #begin} begins another. */
+    /** Abandons the unfinished replay of this name, if any, so that {@link #begin} starts a new one. */
     public void forget() throws JMSException {
         forget(0);
     }

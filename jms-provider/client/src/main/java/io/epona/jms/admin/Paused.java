@@ -1,12 +1,12 @@
 package io.epona.jms.admin;
 
-/** Who has to wait at a destination that is paused. */
+/** Which clients of a destination are paused. */
 public enum Paused {
-    /** Who sends to it. */
+    /** Producers. */
     SENDERS("senders"),
-    /** Who receives from it. */
+    /** Consumers. */
     RECEIVERS("receivers"),
-    /** Everybody. */
+    /** Producers and consumers. */
     BOTH("both");
 
     private final String label;
@@ -15,7 +15,7 @@ public enum Paused {
         this.label = label;
     }
 
-    /** As properties, JSON and commands have it. */
+    /** The spelling used in properties, JSON and commands. */
     public String label() {
         return label;
     }

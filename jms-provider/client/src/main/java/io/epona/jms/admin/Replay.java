@@ -4,17 +4,17 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Messages that came to a queue or topic in the past, and the queue in which they are to come again.
+ * A time range of a queue's or topic's history, and the queue to replay it into.
  *
- * @param isOfQueue whether the source is a queue; else it is a topic
- * @param source name of the queue or topic that they came to
- * @param from when the first one may have come
- * @param to before when they came, null for all until the replay begins
- * @param selector which ones, empty for all
- * @param target name of the queue in which they come again, which must exist
+ * @param isOfQueue true if the source is a queue, false for a topic
+ * @param source the name of the queue or topic that received the messages
+ * @param from the start of the range, inclusive
+ * @param to the end of the range, exclusive; null for the time at which the replay starts
+ * @param selector a message selector, empty for all
+ * @param target the name of the queue to replay into, which must exist
  */
 public record Replay(boolean isOfQueue, String source, Instant from, Instant to, String selector, String target) {
-    /** Checks that nothing is missing. */
+    /** Checks that no required component is null. */
     public Replay {
         Objects.requireNonNull(source, "source");
         Objects.requireNonNull(from, "from");
@@ -22,27 +22,27 @@ public record Replay(boolean isOfQueue, String source, Instant from, Instant to,
         Objects.requireNonNull(target, "target");
     }
 
-    /** All messages that came to a queue since a time, in the same queue. */
+    /** Replays all messages that a queue has received since a time, into the same queue. */
     public static Replay ofQueue(String queue, Instant from) {
         return new Replay(true, queue, from, null, "", queue);
     }
 
-    /** All messages that came to a topic since a time. */
+    /** Replays all messages that a topic has received since a time, into the target queue. */
     public static Replay ofTopic(String topic, Instant from, String target) {
         return new Replay(false, topic, from, null, "", target);
     }
 
-    /** Those of them that came before a time. */
+    /** Returns a copy with this exclusive end time. */
     public Replay until(Instant newTo) {
         return new Replay(isOfQueue, source, from, newTo, selector, target);
     }
 
-    /** Those of them that a message selector selects. */
+    /** Returns a copy with this message selector. */
     public Replay selecting(String newSelector) {
         return new Replay(isOfQueue, source, from, to, newSelector, target);
     }
 
-    /** The same in another queue. */
+    /** Returns a copy with this target queue. */
     public Replay into(String newTarget) {
         return new Replay(isOfQueue, source, from, to, selector, newTarget);
     }

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A text message that the broker sends whenever a cron line says so.
+ * A text message that the broker sends on a cron schedule.
  *
- * @param name of the schedule
- * @param cron minute, hour, day of the month, month, day of the week: {@code 0 3 * * *} is each day at three
- * @param zone whose clocks it goes by
+ * @param name the schedule's name
+ * @param cron minute, hour, day of month, month and day of week: {@code 0 3 * * *} is daily at 03:00
+ * @param zone the time zone of the cron expression
  * @param destination {@code queue://name} or {@code topic://name}
- * @param body of the message
- * @param properties of the message
+ * @param body the message's text
+ * @param properties the message's properties
  */
 public record Schedule(
         String name, String cron, ZoneId zone, String destination, String body, Map<String, String> properties) {
-    /** Checks that nothing is missing, and copies the properties. */
+    /** Checks that no component is null, and copies the properties. */
     public Schedule {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(cron, "cron");
@@ -26,7 +26,7 @@ public record Schedule(
         properties = Map.copyOf(properties);
     }
 
-    /** One without properties. */
+    /** Creates a schedule whose message has no properties. */
     public Schedule(String name, String cron, ZoneId zone, String destination, String body) {
         this(name, cron, zone, destination, body, Map.of());
     }

@@ -1,12 +1,12 @@
 package io.epona.jms.admin;
 
 /**
- * A durable subscription as it was when the broker was asked.
+ * A snapshot of a durable subscription.
  *
  * @param clientId the client id that it belongs to
- * @param messages how many there are, those in flight included
+ * @param messages the number of messages, including those in flight
  * @param inFlight messages that its consumer has received and not acknowledged
- * @param bytes of the messages, encoded
+ * @param bytes the encoded size of the messages
  */
 public record SubscriptionInfo(
         String clientId, String name, long messages, long inFlight, long bytes, long consumers) {}

@@ -5,10 +5,10 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * What a broker says to a request about a branch.
+ * The broker's response to an XA request.
  *
- * @param code of {@link XAException}, or {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
- * @param text for people, empty if all is well
+ * @param code an {@link XAException} error code, {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
+ * @param text a human-readable reason, empty on success
  */
 record BranchAnswer(int code, String text) {
     static XAException failure(int code, String text) {
@@ -21,14 +21,14 @@ record BranchAnswer(int code, String text) {
         return code == XAResource.XA_OK || code == XAResource.XA_RDONLY;
     }
 
-    /** @throws XAException with the code unless all is well */
+    /** @throws XAException with this code, unless the request succeeded */
     void check() throws XAException {
         if (!isGood()) {
             throw failure(code, text);
         }
     }
 
-    /** Why a branch was rolled back that could not be completed. */
+    /** The response for a branch that was rolled back because it could not be completed. */
     static BranchAnswer rolledBack(int code, String text) {
         return new BranchAnswer(code, ErrorCode.TRANSACTION_ROLLED_BACK.label() + " " + text);
     }

@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares or ends a branch on behalf of all sessions that have a part in it: the transaction manager speaks to one of them.
- * Holds the lock of one session at a time. Methods block as those of {@link SessionBranches}.
+ * Prepares or completes an XA branch for all sessions that took part in it, since the transaction manager calls only
+ * one of them. Holds one session's lock at a time. Methods block like those of {@link SessionBranches}.
  */
 final class BranchCompletion {
     private static final Logger LOG = LoggerFactory.getLogger(BranchCompletion.class);
-    /** How often a branch may be found incomplete at the broker, because sessions have only just resumed. */
+    /** How often the broker may find the branch incomplete, which happens while sessions are still resuming. */
     private static final int MAX_ATTEMPTS = 5;
 
     private final SharedBranches shared;
@@ -24,12 +24,12 @@ final class BranchCompletion {
     private final BranchXid xid;
     private final List<SessionBranches> involved;
 
-    /** @param own of the session that the transaction manager speaks to */
+    /** @param own the session that the transaction manager called */
     BranchCompletion(SessionBranches own, SharedBranches shared, BranchXid xid) {
         this.shared = shared;
         this.xid = xid;
         this.involved = shared.of(xid);
-        // The others have connections of their own.
+        // The other sessions have their own connections, which may still work.
         this.speaker = own.hasFailed() && !involved.isEmpty() ? involved.get(0) : own;
     }
 
@@ -61,19 +61,19 @@ final class BranchCompletion {
         return answer.code();
     }
 
-    /** Whether the broker knows, or will after this answer know, nothing more of the branch to be done by a session. */
+    /** Whether the response leaves the sessions nothing more to do for the branch. */
     private static boolean isOver(int code) {
         return code >= 0 && code != XAException.XA_RETRY || code == XAException.XAER_NOTA;
     }
 
-    /** What goes wrong now does not change how the branch has ended. */
+    /** Notifies a session. A failure here is only logged, since it does not change the branch's outcome. */
     private static void tell(SessionBranches involved, boolean isUndone) {
         boolean wasInterrupted = Thread.interrupted();
         try {
             involved.onOver(isUndone);
         } catch (JMSException e) {
             LOG.warn(
-                    "session could not go on behind a branch: session={}",
+                    "session cleanup failed after XA branch completed: session={}",
                     involved.context().number(),
                     e);
         } finally {
@@ -88,11 +88,11 @@ final class BranchCompletion {
             int parts = 0;
             boolean isBehind = false;
             for (SessionBranches each : involved) {
-                // With one socket for all, the order of the frames spares an exchange. After an outage that is no help.
+                // On a shared socket, frame order saves a round trip. That does not hold after an outage.
                 parts += each.awaitParts(xid, attempt == 1 ? speaker.context() : null);
                 isBehind |= attempt == 1 && each.ends().hasOpen();
             }
-            // The broker may have them, unless it was started again meanwhile.
+            // The broker may still have the parts of failed sessions, unless it was restarted.
             int lostParts = shared.lostParts(xid);
             BranchAnswer answer = speaker.requests().ask(verb, xid, parts + lostParts);
             boolean isIncomplete = answer.code() == XAException.XA_RETRY
@@ -114,7 +114,7 @@ final class BranchCompletion {
                 each.awaitParts(xid, null);
             }
         }
-        // What a session asks comes behind what it says again, so that nothing begins anew behind the rollback.
+        // A replaying session sends the rollback itself, after its replay, so the replay cannot restart the branch.
         List<SessionBranches> speakers = new ArrayList<>();
         for (SessionBranches each : involved) {
             if (each.dropForRollback(xid)) {
@@ -129,8 +129,9 @@ final class BranchCompletion {
     }
 
     /**
-     * The branch was there and is not any more. So it is undone, unless a commit in one phase had arrived whose answer was
-     * lost. A broker that remembers this says so if it is asked for the same again, which commits nothing now.
+     * The broker no longer knows the branch. So it was rolled back, unless a one-phase commit succeeded and its
+     * response was lost. A broker that remembers that commit confirms it when the commit is repeated, which cannot
+     * commit anything now.
      */
     private BranchAnswer askWhatBecameOfIt() throws JMSException {
         boolean isCommitted = speaker.requests().ask(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;

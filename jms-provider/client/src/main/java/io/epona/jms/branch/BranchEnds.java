@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The ends of a session's parts in branches. Early ones have nobody who waits for their answers: what these would say, the answer
- * to a prepare or commit says, too. Guarded by the session's lock, but for {@link #hasOpen}.
+ * Tracks the XA end requests of a session. An early end is not awaited, because the response to the prepare or commit
+ * reports the same errors. Guarded by the session lock, except {@link #hasOpen}.
  */
 final class BranchEnds {
     private final SessionContext context;
     private final SessionRequests requests;
     private final boolean areEarly;
-    /** The numbers of early ones without an answer. */
+    /** The request numbers of unanswered early ends. */
     private final Set<Integer> open = ConcurrentHashMap.newKeySet();
 
     BranchEnds(SessionContext context, SessionRequests requests) {
@@ -25,12 +25,12 @@ final class BranchEnds {
         this.areEarly = context.uri().option(UriOption.EARLY_BRANCH_ENDS) == 1;
     }
 
-    /** Whether a session that ceases to work on a branch in this way need not wait. */
+    /** Whether an end of this kind need not wait for its response. */
     boolean isEarly(BranchEnd kind) {
         return areEarly && kind == BranchEnd.SUCCESS && !context.monitor().isOver();
     }
 
-    /** A request whose frame is written by the caller. */
+    /** Registers an end request; the caller writes its frame. */
     SessionRequests.Request begin(boolean isEarly) {
         if (!isEarly) {
             return requests.addFrameless(() -> {});
@@ -46,15 +46,15 @@ final class BranchEnds {
         return open.contains(request);
     }
 
-    /** Whether the broker may take a part of the session for one that is still worked on. Any thread. */
+    /** Whether an early end is unanswered, so that the broker may still consider a part active. Any thread. */
     boolean hasOpen() {
         return !open.isEmpty();
     }
 
     /**
-     * Whether the broker has the parts, or gets them before what another session writes next.
+     * Whether the broker has the parts, or will receive them before another session's next frame.
      *
-     * @param speaker of that session, null for none
+     * @param speaker that other session, null for none
      */
     boolean areThere(List<BranchPart> parts, SessionContext speaker) {
         return parts.stream().allMatch(part -> isThere(part, speaker));

@@ -12,13 +12,13 @@ import io.epona.protocol.wire.ListBranchesEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
 import javax.transaction.xa.Xid;
 
-/** The frames that a client writes about branches of distributed transactions. */
+/** Encodes the client's XA request frames. */
 final class BranchFrames {
-    /** No fixed part of a frame, with the lengths of its groups and the id of a branch, is longer. */
+    /** Upper bound on the fixed part of a frame, including its group headers and the Xid. */
     private static final int FIXED_LENGTH = 128 + Xid.MAXGTRIDSIZE + Xid.MAXBQUALSIZE;
 
     private static final int RANGE_LENGTH = EndBranchEncoder.RangesEncoder.sbeBlockLength();
-    /** Nobody waits for the answer. */
+    /** The request number for a frame whose response is not awaited. */
     private static final int NO_REQUEST = 0;
 
     private BranchFrames() {}

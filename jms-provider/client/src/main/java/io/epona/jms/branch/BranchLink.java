@@ -2,8 +2,8 @@ package io.epona.jms.branch;
 
 import io.epona.jms.receive.SessionLink;
 
-/** The link of a session that may have parts in branches. */
+/** The connection of a session that can take part in XA branches. */
 public interface BranchLink extends SessionLink {
-    /** Those of all sessions that may have a part in the same ones. */
+    /** The registry of all sessions that may join the same branches. */
     SharedBranches sharedBranches();
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Decodes what the broker says of the branches that it knows. */
+/** Decodes the broker's list of XA branches. */
 public final class BranchListing {
     private BranchListing() {}
 

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a session does on a branch from a start to the end after it. It is kept, and said again to a broker that lost it,
- * until the branch is prepared or has ended. Guarded by the session's lock.
+ * The work of one session on an XA branch between a start and the matching end. It is kept for replay after a reconnect
+ * until the branch is prepared or completed. Guarded by the session lock.
  */
 final class BranchPart {
     private final BranchXid xid;
@@ -27,7 +27,7 @@ final class BranchPart {
     private List<AckRange> ranges = List.of();
     private BranchEnd end;
     private SessionRequests.Request endRequest;
-    /** The link that has taken the end, which nobody waits for; null if that is not known. */
+    /** The link to which the end was written, which matters for an early end; null if unknown. */
     private FrameLink endLink;
 
     private boolean isDoomed;
@@ -56,17 +56,17 @@ final class BranchPart {
         return startRequest;
     }
 
-    /** How it is to be started: as it was asked for until that was granted, from then on as a repetition. */
+    /** The start kind to send: the requested one until the broker has responded, then REPLAY. */
     BranchStart kind() {
         return startRequest.isAnswered() ? BranchStart.REPLAY : kind;
     }
 
-    /** All that it sent, or nothing if that is too long to be kept. */
+    /** All sends of this part, or none if they exceed the replay limit. */
     List<Chunks.Piece> sends() {
         return sends;
     }
 
-    /** Whether all of its messages, and one more, are short enough to be kept. */
+    /** Whether the part's messages, plus one of this size, fit the replay limit. */
     boolean canKeep(int length, long replayLimit) {
         return sendLength + length <= replayLimit;
     }
@@ -80,7 +80,7 @@ final class BranchPart {
         return sendCount;
     }
 
-    /** The deliveries that it consumed; none before it has ended. */
+    /** The consumed deliveries; empty until the part has ended. */
     List<AckRange> ranges() {
         return ranges;
     }
@@ -111,7 +111,7 @@ final class BranchPart {
         return endRequest != null;
     }
 
-    /** Whether something that it consumed went to others. */
+    /** Whether the part is rollback-only, because a message that it consumed went to another consumer. */
     boolean isDoomed() {
         return isDoomed;
     }

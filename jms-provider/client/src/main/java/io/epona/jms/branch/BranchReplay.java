@@ -6,7 +6,7 @@ import io.epona.jms.session.Frame;
 import io.epona.jms.session.SessionContext;
 import java.util.ArrayDeque;
 
-/** What a session says again of its branches, in order, on a new link. Guarded by the session's lock. */
+/** Resends a session's unprepared XA work, in order, on a new link. Guarded by the session lock. */
 final class BranchReplay {
     private final SessionContext context;
     private final Sends sends;
@@ -17,7 +17,7 @@ final class BranchReplay {
         this.sends = sends;
     }
 
-    /** A frame or a message to be written again; the other one is null. */
+    /** Either a frame or a message to resend; the other is null. */
     private record Step(Frame frame, Chunks.Piece message, int sequence) {}
 
     void clear() {
@@ -34,17 +34,17 @@ final class BranchReplay {
         }
     }
 
-    /** The part goes on while it is being said again. */
+    /** Appends a send that was made during the replay. */
     void addLastSend(BranchPart part) {
         steps.add(new Step(null, part.sends().get(part.sends().size() - 1), part.sendCount()));
     }
 
-    /** The part ends while it is being said again. */
+    /** Appends the end of a part, which may have happened during the replay. */
     void addEnd(BranchPart part) {
         steps.add(new Step(BranchFrames.end(context.number(), part), null, 0));
     }
 
-    /** Goes on as far as the credit allows; returns whether that was all. */
+    /** Continues as far as the credit allows; returns whether the replay is complete. */
     boolean proceed() {
         for (Step next = steps.peek(); next != null; next = steps.peek()) {
             if (next.message() != null && !sends.hasCredit()) {

@@ -26,7 +26,7 @@ public final class BranchRequests {
         this.ends = ends;
     }
 
-    /** Asks the broker alone. Blocks until the answer is durable. */
+    /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
     BranchAnswer ask(BranchVerb verb, BranchXid xid, int parts) throws JMSException {
         context.monitor().lock();
         try {
@@ -57,10 +57,10 @@ public final class BranchRequests {
     BranchAnswer takeAnswer(SessionRequests.Request request) throws JMSException {
         request.throwIfRefused();
         BranchAnswer answer = answers.remove(request.number());
-        return answer == null ? new BranchAnswer(XAException.XAER_RMERR, "answer says nothing") : answer;
+        return answer == null ? new BranchAnswer(XAException.XAER_RMERR, "response has no XA result") : answer;
     }
 
-    // Events of the event loop, which take the lock
+    // Called by the event loop; these methods take the lock
 
     public void onAnswered(int request, int code, String text) {
         context.monitor().lock();

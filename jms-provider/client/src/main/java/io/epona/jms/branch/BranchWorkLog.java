@@ -10,15 +10,15 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.UriOption;
 
 /**
- * The XA work of a session that is not yet prepared: the current part and the ended ones, with their sends. It is kept so that it
- * can be replayed after a reconnect. Guarded by the session lock.
+ * The XA work of a session that is not yet prepared: the current part and the ended ones, with their sends. It is kept
+ * so that it can be replayed after a reconnect. Guarded by the session lock.
  */
 public final class BranchWorkLog {
     private final SessionContext context;
     private final Sends sends;
     private final EndedParts ended;
     private final BranchReplay replay;
-    /** Up to how many bytes the messages of a branch are kept. */
+    /** The most message bytes per part that are kept for replay. */
     private final long replayLimit;
 
     private final Chunks chunks = new Chunks();
@@ -41,20 +41,20 @@ public final class BranchWorkLog {
         current = part;
     }
 
-    /** Whether what the session does belongs to a branch. Lock held. */
+    /** Whether the session is associated with a branch. Lock held. */
     public boolean isActive() {
         assert context.monitor().isHeld();
         return current != null && current.startRequest().isAnswered();
     }
 
-    /** Whether one more message, be it of a branch or not, can wait for a link. Lock held. */
+    /** Whether one more message, in a branch or not, can be buffered while disconnected. Lock held. */
     public boolean canKeep(Bytes message, boolean isTransacted) {
         return isActive() ? current.canKeep(message.length(), replayLimit) : sends.canKeep(message, isTransacted);
     }
 
     /**
-     * Sends a message as part of the branch, and keeps it unless there are too many of them. Lock held; there is room for it,
-     * with the broker or here.
+     * Sends a message in the branch, and keeps it for replay unless the limit is exceeded. Lock held; the caller has
+     * checked that there is credit or buffer space.
      */
     public void send(Bytes message) {
         assert context.monitor().isHeld();
@@ -82,12 +82,12 @@ public final class BranchWorkLog {
         ended.drop(xid, chunks);
     }
 
-    // What the session's opening on a link asks and says; lock held
+    // Called while the session is reopened on a new link; lock held
 
     /**
-     * The broker gave a delivery, which the application has seen, to others.
+     * Called when a message that the application has received went to another consumer.
      *
-     * @return whether it belonged to a branch
+     * @return whether the delivery belonged to a branch
      */
     public boolean onRefused(RefusedDelivery delivery) {
         for (BranchPart part : ended) {
@@ -115,7 +115,7 @@ public final class BranchWorkLog {
         }
     }
 
-    /** Sends again as much as the credit allows; returns whether that was all. */
+    /** Resends as much as the credit allows; returns whether the replay is complete. */
     public boolean replay() {
         return replay.proceed();
     }

@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import javax.transaction.xa.XAException;
 
-/** The parts of a session that have ended, of branches that are not prepared, in order. Guarded by the session's lock. */
+/** A session's ended parts of XA branches that are not yet prepared, in order. Guarded by the session lock. */
 final class EndedParts implements Iterable<BranchPart> {
     private final List<BranchPart> parts = new ArrayList<>();
     private final GroupFence fence;
@@ -17,7 +17,9 @@ final class EndedParts implements Iterable<BranchPart> {
         this.fence = fence;
     }
 
-    /** The session has left a branch: the groups of what any of its parts consumed wait for the decision. */
+    /**
+     * Adds a part. The message groups that any part of its branch consumed from are fenced until the branch is decided.
+     */
     void add(BranchPart ended) {
         parts.add(ended);
         for (BranchPart part : parts) {

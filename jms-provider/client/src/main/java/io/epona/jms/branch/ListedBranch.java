@@ -5,15 +5,16 @@ import io.epona.protocol.wire.BranchState;
 import java.util.UUID;
 
 /**
- * A branch of a distributed transaction as the broker knows it.
+ * An XA branch as the broker lists it.
  *
- * @param startedMs 0 if it is not known any more, as are the counts, the connection and the client id
- * @param preparedMs when it was prepared or, by an operator, ended; 0 if it is not
- * @param timeoutMs after which it is rolled back, unless prepared by then; 0 for never
- * @param sent number of messages that it sends, as far as they were handed over
- * @param consumed number of messages that it locks, as far as they were handed over
- * @param connection that started it
- * @param clientId of that connection, empty for none
+ * @param startedMs the start time; 0 if no longer known, in which case the counts, connection and client id are unknown
+ *     too
+ * @param preparedMs when it was prepared or heuristically completed by an operator; else 0
+ * @param timeoutMs after which it is rolled back unless prepared; 0 for never
+ * @param sent the number of its sends that have reached the broker
+ * @param consumed the number of messages that it locks, as far as reported to the broker
+ * @param connection the connection that started it
+ * @param clientId that connection's client id, empty for none
  */
 public record ListedBranch(
         BranchXid xid,

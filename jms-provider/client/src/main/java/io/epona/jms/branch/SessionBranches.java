@@ -21,9 +21,9 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * The work of a session on branches of distributed transactions. Between {@link #start} and {@link #end} what it sends and
- * consumes belongs to the branch. Any thread; methods that block say so, and wait out an outage. Those that end a branch
- * wait through interrupts, too: a thread that was interrupted rolls back, and nobody would do that for it again.
+ * Associates a session with XA branches. Between {@link #start} and {@link #end}, its sends and receives belong to the
+ * branch. Any thread; blocking methods are marked, and wait through an outage. Methods that end or complete a branch
+ * also ignore interrupts: an interrupted thread typically rolls back, and nobody would retry that rollback.
  */
 public final class SessionBranches {
     private final SharedBranches shared;
@@ -42,24 +42,24 @@ public final class SessionBranches {
     private final BranchRequests exchange;
 
     private int lastPart;
-    /** What a transaction manager ends branches by, as long as it has it. */
+    /** Weak, to detect when no transaction manager can complete the session's branches any more. */
     private volatile WeakReference<XAResource> resource = new WeakReference<>(null);
 
-    /** The session, as its branches need it. */
+    /** The callbacks into the owning session. */
     public interface Owner {
-        /** Throws if the broker does not know the session any more. Lock held. */
+        /** Throws if the session has been closed at the broker. Lock held. */
         void checkNotEnded() throws JMSException;
 
-        /** Has listeners and receivers look for messages: there may be some that they were not to see until now. Lock held. */
+        /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
         void offer();
 
-        /** Forgets closed consumers of which the broker needs to hear nothing more. Lock held. */
+        /** Removes closed consumers whose deliveries are all settled. Lock held. */
         void forgetSettled();
 
         /**
-         * A branch that it has worked on has ended. Blocks.
+         * Called when a branch that the session took part in has completed. Blocks.
          *
-         * @param isUndone whether the broker has back what it consumed
+         * @param isUndone whether it was rolled back, so that the broker has requeued what it consumed
          */
         void onBranchOver(boolean isUndone) throws JMSException;
     }
@@ -93,18 +93,19 @@ public final class SessionBranches {
         return exchange;
     }
 
-    /** Names that by which transaction managers speak to the session. */
+    /** Registers the XAResource through which transaction managers reach the session. */
     public void setResource(XAResource newResource) {
         resource = new WeakReference<>(newResource);
     }
 
-    /** Whether a transaction manager, or an application, can still speak to the session. */
+    /** Whether a transaction manager or an application still references the session's XAResource. */
     boolean isReachable() {
         return resource.get() != null;
     }
 
     /**
-     * Throws if the application works on, as it believes, in a branch that the transaction manager has ended. Lock held.
+     * Throws if the transaction manager has ended the branch in which the application believes it is working. Lock
+     * held.
      *
      * @throws jakarta.jms.TransactionRolledBackException if so
      */
@@ -138,10 +139,10 @@ public final class SessionBranches {
     }
 
     /**
-     * Begins to work on a branch. Blocks until the broker agrees.
+     * Associates the session with a branch. Blocks until the broker responds.
      *
-     * @param inListener whether a message listener of the session calls
-     * @param timeoutMs after which the broker rolls a new branch back unless it is prepared, 0 for the broker's default
+     * @param inListener whether the caller is a message listener of the session
+     * @param timeoutMs after which the broker rolls back a new branch unless it is prepared, 0 for the broker's default
      */
     public void start(BranchXid xid, BranchStart kind, long timeoutMs, boolean inListener)
             throws JMSException, XAException {
@@ -149,7 +150,7 @@ public final class SessionBranches {
         try {
             checkStart(xid, kind);
             context.monitor().await(context.phase()::isLinked, context.answer("start branch xid=" + xid));
-            // What was consumed before belongs to no branch.
+            // Messages consumed before the start belong to no branch.
             acknowledgements.write();
             SessionRequests.Request request = requests.addFrameless(() -> {});
             work.setCurrent(new BranchPart(xid, ++lastPart, kind, timeoutMs, request));
@@ -178,11 +179,11 @@ public final class SessionBranches {
     private void checkStart(BranchXid xid, BranchStart kind) throws XAException {
         if (work.current() != null) {
             throw BranchAnswer.failure(
-                    XAException.XAER_PROTO, "session works on a branch already: xid=" + work.current().xid());
+                    XAException.XAER_PROTO, "session is already associated with an XA branch: xid=" + work.current().xid());
         } else if (kind == BranchStart.JOIN && shared.of(xid).isEmpty()) {
-            // If the broker were started again, neither process would know that the other's part is missing.
+            // After a broker restart, neither process would notice that the other's part is missing.
             throw BranchAnswer.failure(
-                    XAException.XAER_NOTA, "no session of this process has worked on the branch: xid=" + xid);
+                    XAException.XAER_NOTA, "cannot join an XA branch that no session of this process has started: xid=" + xid);
         } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
             int code = ended.of(xid).isEmpty() ? XAException.XAER_NOTA : XAException.XAER_PROTO;
             throw BranchAnswer.failure(code, "branch is not suspended: xid=" + xid);
@@ -190,8 +191,8 @@ public final class SessionBranches {
     }
 
     /**
-     * Ceases to work on a branch, or does so for good. Blocks until the broker has all that belongs to it, unless ends are early:
-     * then whoever completes the branch does.
+     * Suspends or ends the association with a branch. Blocks until the broker has all its work, unless the end is
+     * early: then the call that completes the branch waits for that.
      */
     public void end(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
         context.monitor().lock();
@@ -202,12 +203,12 @@ public final class SessionBranches {
                 part = ended.last(xid);
                 if (kind == BranchEnd.SUSPEND) {
                     throw BranchAnswer.failure(
-                            XAException.XAER_PROTO, "session does not work on this branch: xid=" + xid);
+                            XAException.XAER_PROTO, "session is not associated with this XA branch: xid=" + xid);
                 }
                 suspended.remove(xid);
                 if (kind == BranchEnd.SUCCESS) {
-                    // The broker has what was done. WildFly ends a part that joined twice: with its connection, and
-                    // when it commits.
+                    // The broker already has the work. WildFly ends a joined part twice: when its connection closes,
+                    // and at commit.
                     return;
                 }
                 part.endWith(kind, part.ranges(), ends.begin(false));
@@ -247,7 +248,7 @@ public final class SessionBranches {
     }
 
     /**
-     * Prepares or ends a branch. Blocks until that is durable.
+     * Prepares, commits, rolls back or forgets a branch. Blocks until that is durable.
      *
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
@@ -256,10 +257,11 @@ public final class SessionBranches {
     }
 
     /**
-     * Blocks until the session is on a link, and the broker has its parts of a branch, or gets them before what the speaker writes
-     * next; how many there are. None if the session fails meanwhile.
+     * Blocks until the session is connected and the broker has its parts of the branch, or will receive them before the
+     * next frame of another session.
      *
-     * @param speaker null if the broker must have them
+     * @param speaker that other session; null if the broker must already have the parts
+     * @return the number of parts, 0 if the session has failed
      */
     int awaitParts(BranchXid xid, SessionContext speaker) throws JMSException {
         context.monitor().lock();
@@ -282,15 +284,15 @@ public final class SessionBranches {
     }
 
     /**
-     * What it did on a branch is to be undone.
+     * Discards the session's work on a branch that is about to be rolled back.
      *
-     * @return whether it is saying that again at this moment, so that the broker may know of it only later
+     * @return whether the session is replaying, so that the work may still reach the broker later
      */
     boolean dropForRollback(BranchXid xid) throws XAException {
         context.monitor().lock();
         try {
             if (work.current() != null && work.current().xid().equals(xid)) {
-                throw BranchAnswer.failure(XAException.XAER_PROTO, "a session works on the branch: xid=" + xid);
+                throw BranchAnswer.failure(XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
             }
             drop(xid);
             return context.phase().is(LinkPhase.Phase.REPLAYING);
@@ -299,7 +301,7 @@ public final class SessionBranches {
         }
     }
 
-    /** What is not prepared is lost with the session. Lock held. */
+    /** Deregisters a failed session, whose unprepared work can no longer be replayed. Lock held. */
     public void abandon() {
         assert context.monitor().isHeld();
         List<BranchXid> parts = new ArrayList<>();
@@ -310,7 +312,7 @@ public final class SessionBranches {
         shared.remove(this, parts);
     }
 
-    /** A branch that the session has worked on has ended, as {@link Owner#onBranchOver}. */
+    /** See {@link Owner#onBranchOver}. */
     void onOver(boolean isUndone) throws JMSException {
         owner.onBranchOver(isUndone);
     }
@@ -319,7 +321,7 @@ public final class SessionBranches {
         return context;
     }
 
-    /** Whether the connection has failed for good. */
+    /** Whether the connection has failed permanently. */
     public boolean hasFailed() {
         context.monitor().lock();
         try {
@@ -329,7 +331,7 @@ public final class SessionBranches {
         }
     }
 
-    /** The branch is prepared or over. */
+    /** Called when the branch is prepared or completed. */
     void settle(BranchXid xid, boolean isCommitted) {
         context.monitor().lock();
         try {
@@ -345,7 +347,7 @@ public final class SessionBranches {
         }
     }
 
-    /** Its parts are the broker's affair from now on. Lock held. */
+    /** Forgets the branch's parts, which need no replay any more. Lock held. */
     private void drop(BranchXid xid) {
         assert context.monitor().isHeld();
         suspended.remove(xid);
@@ -353,12 +355,12 @@ public final class SessionBranches {
         owner.forgetSettled();
     }
 
-    /** The branches that the broker knows: those that wait for a decision or were decided by an operator, or all. Blocks. */
+    /** Lists the in-doubt and heuristically completed branches, or all branches. Blocks. */
     public List<ListedBranch> list(boolean isAll) throws JMSException {
         return exchange.list(isAll);
     }
 
-    /** After which time the broker rolls back a branch without one of its own, in ms; 0 if it does not say. Blocks. */
+    /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     public long askDefaultTimeoutMs() throws JMSException, XAException {
         return link.askBranchTimeoutMs();
     }

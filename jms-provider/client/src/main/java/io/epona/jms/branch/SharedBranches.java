@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which sessions have a part in which branch. A transaction manager lets sessions of several connections
- * join one branch and then speaks to one of them, so that one must know of the others: whether the broker has the parts of
- * all of them, and whom to tell how it ended. Thread-safe; calls no session.
+ * Tracks which sessions take part in which XA branch. A transaction manager may join sessions of several connections to
+ * one branch and then call only one of them. That session must find the others, to check that the broker has all their
+ * parts and to notify them of the outcome. Thread-safe; never calls into a session.
  */
 public final class SharedBranches {
     private final Map<BranchXid, Members> branches = new HashMap<>();
 
-    /** Those of one branch. */
+    /** The participants of one branch. */
     private static final class Members {
         private final Set<SessionBranches> sessions = new LinkedHashSet<>();
         private int lostParts;
@@ -27,27 +27,27 @@ public final class SharedBranches {
         branches.computeIfAbsent(xid, key -> new Members()).sessions.add(session);
     }
 
-    /** The sessions that have a part in a branch, or had when it was prepared. */
+    /** The sessions that take part in a branch, or did when it was prepared. */
     synchronized List<SessionBranches> of(BranchXid xid) {
         Members members = branches.get(xid);
         return members == null ? List.of() : new ArrayList<>(members.sessions);
     }
 
-    /** How many parts the branch has of sessions that have failed. */
+    /** The number of the branch's parts that belong to failed sessions. */
     synchronized int lostParts(BranchXid xid) {
         Members members = branches.get(xid);
         return members == null ? 0 : members.lostParts;
     }
 
-    /** The branch has ended. */
+    /** Removes a completed branch. */
     synchronized void remove(BranchXid xid) {
         branches.remove(xid);
     }
 
     /**
-     * A session has failed: its branches end without it.
+     * Removes a failed session; its branches complete without it.
      *
-     * @param parts the branch of each of its parts that nobody will say again to a broker that is started again
+     * @param parts the Xid of each of its parts, which will not be replayed to a restarted broker
      */
     synchronized void remove(SessionBranches session, List<BranchXid> parts) {
         branches.forEach((xid, members) -> {
@@ -58,7 +58,9 @@ public final class SharedBranches {
         branches.values().removeIf(members -> members.sessions.isEmpty());
     }
 
-    /** Whether somebody is left who can end a branch that the session has a part in, by this session or another. */
+    /**
+     * Whether any branch of this session can still be completed, through its own XAResource or another participant's.
+     */
     public synchronized boolean canEnd(SessionBranches session) {
         return branches.values().stream()
                 .filter(members -> members.sessions.contains(session))
@@ -66,7 +68,7 @@ public final class SharedBranches {
                 .anyMatch(member -> member.isReachable());
     }
 
-    /** Whether the session has a part in a branch that has not ended. */
+    /** Whether the session takes part in an uncompleted branch. */
     public synchronized boolean involves(SessionBranches session) {
         return branches.values().stream().anyMatch(members -> members.sessions.contains(session));
     }

@@ -6,22 +6,23 @@ import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 
 /**
- * Keeps an application from going on without the transaction that it believes to be in. A transaction manager ends a branch
- * whose time is over on a thread of its own, while the application may be in the middle of its work; what that sends and
- * receives from then on would take effect at once, by itself. So it is refused until the session's next branch, or until it
- * is known that this one was committed after all. Guarded by the session's lock.
+ * Keeps an application from working outside the transaction that it believes it is in. A transaction manager ends a
+ * timed-out branch on its own thread, possibly while the application is still working; later sends and receives would
+ * then be auto-committed. They are rejected instead, until the session starts its next branch or this branch turns out
+ * to have committed. Guarded by the session lock.
  */
 final class StrandedWork {
     private Thread starter;
     private boolean isOfListener;
-    /** The branch that was ended; null if the session may work. */
+    /** The branch that another thread ended; null if work is allowed. */
     private BranchXid xid;
 
     /**
-     * The calling thread has started a branch.
+     * Records that the calling thread has started a branch.
      *
-     * @param inListener whether it is a message listener of the session, so that the branch is no affair of the next call
-     * @return whether the session could not work until now
+     * @param inListener whether the caller is a message listener of the session, so that the branch does not affect the
+     *     next invocation
+     * @return whether work was blocked until now
      */
     boolean onStarted(boolean inListener) {
         starter = Thread.currentThread();
@@ -29,7 +30,7 @@ final class StrandedWork {
         return free();
     }
 
-    /** The calling thread has ended the branch, for good. */
+    /** Records that the calling thread has ended, not suspended, the branch. */
     void onEnded(BranchXid ended) {
         if (Thread.currentThread() != starter) {
             xid = ended;
@@ -37,19 +38,19 @@ final class StrandedWork {
         starter = null;
     }
 
-    /** Returns whether the session could not work until now. */
+    /** Returns whether this unblocked the session. */
     boolean onCommitted(BranchXid committed) {
         return committed.equals(xid) && free();
     }
 
-    /** Whatever a listener began is over when it returns. */
+    /** A branch that a listener started stops blocking work when the listener returns. */
     void onListenerReturned() {
         if (isOfListener) {
             free();
         }
     }
 
-    /** Returns whether the session could not work until now. */
+    /** Allows work again; returns whether it was blocked. */
     boolean free() {
         boolean wasStranded = xid != null;
         xid = null;
@@ -60,12 +61,12 @@ final class StrandedWork {
         return xid != null;
     }
 
-    /** @throws jakarta.jms.TransactionRolledBackException if the session may not work */
+    /** @throws jakarta.jms.TransactionRolledBackException if work is blocked */
     void check() throws JMSException {
         if (xid != null) {
             throw JmsErrors.of(
                     ErrorCode.TRANSACTION_ROLLED_BACK,
-                    "transaction was ended while the session worked on it, as when its time is over: xid=" + xid);
+                    "transaction was ended by another thread, probably on a timeout: xid=" + xid);
         }
     }
 }

@@ -1,4 +1,5 @@
 /**
- * What a session does on branches of distributed transactions. Not public API.
+ * The client side of XA: associates sessions with branches, replays unprepared work, and completes branches. Not public
+ * API.
  */
 package io.epona.jms.branch;

@@ -6,16 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * How transactions are sent and checked.
+ * The settings of checked transactions.
  *
- * @param uri of the broker, as for connection factories
+ * @param uri the broker's URI, as for connection factories
  * @param userName null for none
  * @param password null for none
- * @param group any process with the same group can be asked about its transactions; at most 64 bytes long
- * @param askAfterSeconds how long after its messages were sent the broker asks about a transaction that is not decided
- * @param maxChecks after how many answers that say nothing a transaction is given up; 0 for never
- * @param isDeadLettered whether the messages of one that is given up go to the dead-letter queue of their destination; else they
- *     are dropped
+ * @param group the producer group, any process of which may be asked to check its transactions; at most 64 bytes
+ * @param askAfterSeconds how long after the prepare the broker requests a check of an undecided transaction
+ * @param maxChecks after how many inconclusive checks a transaction is abandoned; 0 for never
+ * @param isDeadLettered whether the messages of an abandoned transaction go to their destination's dead-letter queue;
+ *     otherwise they are dropped
  */
 public record CheckSettings(
         String uri,
@@ -25,7 +25,7 @@ public record CheckSettings(
         int askAfterSeconds,
         int maxChecks,
         boolean isDeadLettered) {
-    /** The longest that a group and the id of a transaction can be, in bytes of UTF-8. */
+    /** The maximum size of a group or a transaction id, in bytes of UTF-8. */
     static final int MAX_LENGTH = 64;
 
     private static final int DEFAULT_SECONDS = 10;
@@ -53,22 +53,25 @@ public record CheckSettings(
         return text;
     }
 
-    /** Asks after ten seconds, and dead-letters after twenty answers that say nothing, which takes about ten hours. */
+    /**
+     * The defaults: first check after ten seconds, and dead-letter after twenty inconclusive checks, which take about
+     * ten hours.
+     */
     public static CheckSettings of(String uri, String group) {
         return new CheckSettings(uri, null, null, group, DEFAULT_SECONDS, DEFAULT_CHECKS, true);
     }
 
-    /** The same as a user. */
+    /** Returns a copy with these credentials. */
     public CheckSettings as(String newUserName, String newPassword) {
         return new CheckSettings(uri, newUserName, newPassword, group, askAfterSeconds, maxChecks, isDeadLettered);
     }
 
-    /** The same, but the broker asks after another time. */
+    /** Returns a copy with this delay before the first check. */
     public CheckSettings askingAfter(int seconds) {
         return new CheckSettings(uri, userName, password, group, seconds, maxChecks, isDeadLettered);
     }
 
-    /** The same, but transactions are given up otherwise. */
+    /** Returns a copy with this limit on checks, and this handling of abandoned transactions. */
     public CheckSettings givingUpAfter(int checks, boolean isToBeDeadLettered) {
         return new CheckSettings(uri, userName, password, group, askAfterSeconds, checks, isToBeDeadLettered);
     }

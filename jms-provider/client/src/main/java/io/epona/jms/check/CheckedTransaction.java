@@ -5,8 +5,9 @@ import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 
 /**
- * Messages that wait for the end of a transaction of the application's own. If neither method is called, as when it is not
- * certain whether the database has committed, the broker asks after a while. Any thread.
+ * Prepared messages that wait for the outcome of the application's own transaction. If the application neither commits
+ * nor rolls back, for example because the database's outcome is unknown, the broker requests a check later.
+ * Thread-safe.
  */
 public final class CheckedTransaction {
     private final CheckedTransactions owner;
@@ -21,21 +22,22 @@ public final class CheckedTransaction {
         this.id = id;
     }
 
-    /** As it was given. */
+    /** The id of the application's transaction. */
     public String id() {
         return id;
     }
 
     /**
-     * The application's transaction is committed: has the messages delivered. Returns when that is durable.
+     * Call after the application's transaction has committed: releases the messages for delivery. Returns when that is
+     * durable.
      *
-     * @throws JMSException if that failed; the broker asks later
+     * @throws JMSException if that failed; the broker requests a check later
      */
     public void commit() throws JMSException {
         decide(BranchVerb.COMMIT);
     }
 
-    /** The application's transaction was rolled back: drops the messages. */
+    /** Call after the application's transaction has rolled back: drops the messages. */
     public void rollBack() throws JMSException {
         decide(BranchVerb.ROLLBACK);
     }

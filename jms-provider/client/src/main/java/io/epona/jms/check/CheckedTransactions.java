@@ -25,22 +25,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends messages that belong to transactions of the application's own, as of a database without XA. They are safe and invisible
- * until the application says how its transaction ended. If it dies before that, the broker asks the {@link TransactionChecker} of
- * any process with the same group.
+ * Sends messages atomically with the application's own transactions, such as those of a database without XA. The
+ * messages are durable but invisible until the application reports its transaction's outcome. If it dies before that,
+ * the broker queries the {@link TransactionChecker} of any process in the same group.
  *
- * <p>Any thread. Methods block until the broker has answered, over a lost connection, too.
+ * <p>Thread-safe. Methods block until the broker responds, through a reconnect too.
  */
 public final class CheckedTransactions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedTransactions.class);
 
     private final CheckSettings settings;
     private final ClientLink link;
-    /** Ends transactions, whoever has begun them. */
+    /** Completes transactions, whichever session or process started them. */
     private final SessionBranches branches;
 
     private final XAConnection connection;
-    /** Sessions that nobody sends by; guarded by itself. */
+    /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
     private CheckedTransactions(CheckSettings settings, ClientLink link, XAConnection connection) throws JMSException {
@@ -51,14 +51,14 @@ public final class CheckedTransactions implements AutoCloseable {
     }
 
     /**
-     * Connects, and lets the broker ask from now on.
+     * Connects, and starts handling the broker's check requests.
      *
-     * @param checker null for a process that only sends; another one of the group must have one
+     * @param checker null for a process that only sends; another process of the group must then have one
      */
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
         Way way = new Way(EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
         ClientLink link =
-                ClientLink.connect(way, failure -> LOG.warn("checked transactions have lost the broker: {}", failure));
+                ClientLink.connect(way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {
@@ -66,7 +66,7 @@ public final class CheckedTransactions implements AutoCloseable {
             if (link.protocolVersion() < Protocol.BEGINNING_VERSION) {
                 throw JmsErrors.of(
                         ErrorCode.NOT_SUPPORTED,
-                        "broker is too old to ask about transactions: protocolVersion=" + link.protocolVersion());
+                        "broker is too old for checked transactions: protocolVersion=" + link.protocolVersion());
             }
             connection = new EponaXAConnectionFactory(settings.uri(), settings.userName(), settings.password())
                     .createXAConnection();
@@ -87,20 +87,20 @@ public final class CheckedTransactions implements AutoCloseable {
         }
     }
 
-    /** Sends messages by a session, which it must neither commit nor keep. */
+    /** Sends the messages of a checked transaction. It must neither commit nor keep the session. */
     @FunctionalInterface
     public interface Sending {
-        /** Sends them. */
+        /** Sends the messages on this session. */
         void send(Session session) throws JMSException;
     }
 
     /**
-     * Sends messages that stay invisible until it is decided how the application's transaction ended. To be called before that
-     * is committed.
+     * Sends messages that stay invisible until the outcome of the application's transaction is known. Call this before
+     * committing that transaction.
      *
-     * @param id of the application's transaction, by which the {@link TransactionChecker} knows it; at most 64 bytes long, and
-     *     never used again
-     * @throws JMSException if they were not sent; then there is nothing to decide
+     * @param id identifies the application's transaction to the {@link TransactionChecker}; at most 64 bytes, and never
+     *     reused
+     * @throws JMSException if the messages were not sent; then there is nothing to decide
      */
     public CheckedTransaction prepare(String id, Sending sending) throws JMSException {
         BranchXid xid = BranchXid.of(
@@ -154,7 +154,7 @@ public final class CheckedTransactions implements AutoCloseable {
         }
     }
 
-    /** Ends a transaction; one that has ended so already is no failure. */
+    /** Completes a transaction; succeeds if it was already completed with the same outcome. */
     void decide(BranchVerb verb, BranchXid xid) throws JMSException {
         try {
             branches.complete(verb, xid);
@@ -163,12 +163,12 @@ public final class CheckedTransactions implements AutoCloseable {
                 throw JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
             } else if (e.errorCode != XAException.XAER_NOTA) {
                 throw JmsErrors.of(
-                        ErrorCode.TRANSACTION_ROLLED_BACK, "transaction has ended otherwise: " + e.getMessage(), e);
+                        ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was completed with a different outcome: " + e.getMessage(), e);
             }
         }
     }
 
-    /** Ends the connection. The broker asks another process about what is not decided. */
+    /** Closes the connection. Another process of the group checks any undecided transactions. */
     @Override
     public void close() throws JMSException {
         try {

@@ -10,12 +10,12 @@ import java.sql.Timestamp;
 import java.time.Instant;
 
 /**
- * A table of ids in the application's database, for both sides of a message. Who sends adds the id of a transaction within that
- * transaction, and a {@link TransactionChecker} finds out by it how the transaction ended. Who receives adds the id of each
- * message within the transaction in which it takes effect, and passes over those that are there.
+ * A table of ids in the application's database, for producers and consumers. A producer inserts a transaction's id
+ * within that transaction, so that a {@link TransactionChecker} can find its outcome. A consumer inserts each message's
+ * id within the transaction that processes it, and skips duplicates.
  *
- * <p>Any thread; the connections are the caller's. Works with H2, PostgreSQL and other databases that know {@code INSERT ...
- * SELECT ... WHERE NOT EXISTS}.
+ * <p>Thread-safe; the caller owns the JDBC connections. Works with H2, PostgreSQL and other databases that support
+ * {@code INSERT ... SELECT ... WHERE NOT EXISTS}.
  */
 public final class IdTable {
     private static final String COMMITTED = "C";
@@ -24,13 +24,13 @@ public final class IdTable {
     private final String name;
 
     /**
-     * A table of this name.
+     * Refers to the table of this name.
      *
-     * @throws IllegalArgumentException if that has other characters than letters, digits, underscores and dots
+     * @throws IllegalArgumentException if the name has characters other than letters, digits, underscores and dots
      */
     public IdTable(String name) {
         if (!name.matches("[A-Za-z_][A-Za-z0-9_.]*")) {
-            throw new IllegalArgumentException("not the name of a table: name=" + name);
+            throw new IllegalArgumentException("invalid table name: name=" + name);
         }
         this.name = name;
     }
@@ -44,11 +44,11 @@ public final class IdTable {
     }
 
     /**
-     * Adds an id within the transaction of the connection, which it neither commits nor rolls back.
+     * Inserts an id within the connection's transaction, without committing or rolling back.
      *
-     * @return false if it is there: a message has taken effect before, or it was decided that a transaction is rolled back; then
-     *     do nothing more in this one
-     * @throws SQLException also if another transaction is just adding it: then roll this one back
+     * @return false if the id exists: the message is a duplicate, or a check has declared the transaction rolled back;
+     *     the caller must then do no further work in this transaction
+     * @throws SQLException also if a concurrent transaction is inserting the id; then roll this one back
      */
     public boolean add(Connection database, String id) throws SQLException {
         return add(database, id, COMMITTED);
@@ -67,11 +67,11 @@ public final class IdTable {
     }
 
     /**
-     * How the transaction ended that was to add an id. If there is no trace of it, that is settled here: it cannot commit any
-     * more, since the id is there.
+     * Returns the outcome of the transaction that was to insert an id. If the id is absent, this inserts it as rolled
+     * back, so that the transaction can no longer commit.
      *
-     * @param database a connection of its own, which commits by itself
-     * @throws SQLException also if the transaction is still open: ask again later
+     * @param database a separate connection in auto-commit mode
+     * @throws SQLException also if the transaction is still open; retry later
      */
     public Outcome outcome(Connection database, String id) throws SQLException {
         if (add(database, id, ROLLED_BACK)) {
@@ -85,7 +85,7 @@ public final class IdTable {
         }
     }
 
-    /** Removes old ids; keep them for longer than a message can come again, or a transaction be asked about. */
+    /** Removes old ids. Keep them for longer than a message can be redelivered or a transaction be checked. */
     public int removeBefore(Connection database, Instant time) throws SQLException {
         try (PreparedStatement statement = database.prepareStatement("DELETE FROM " + name + " WHERE since < ?")) {
             statement.setTimestamp(1, Timestamp.from(time));

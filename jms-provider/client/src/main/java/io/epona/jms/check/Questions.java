@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what the broker asks about transactions. A question is a message: one that cannot be answered yet goes back, and comes
- * again after a pause, to whoever has the time. Called on the thread of its session.
+ * Handles the broker's check requests. Each request is a message: if the outcome is still unknown, it is rolled back
+ * and redelivered after a delay, to any process of the group. Runs on its session's listener thread.
  */
 final class Questions implements MessageListener {
     private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
@@ -26,9 +26,12 @@ final class Questions implements MessageListener {
     private final TransactionChecker checker;
     private final Decider decider;
 
-    /** Ends transactions. */
+    /** Completes transactions. */
     interface Decider {
-        /** @throws TransactionRolledBackException if it has ended otherwise; after any other exception it may be undecided */
+        /**
+         * @throws TransactionRolledBackException if it was completed with a different outcome; after any other
+         *     exception it may be undecided
+         */
         void decide(BranchVerb verb, BranchXid xid) throws JMSException;
     }
 
@@ -39,7 +42,7 @@ final class Questions implements MessageListener {
         this.decider = decider;
     }
 
-    /** Answers as soon as the connection is started. */
+    /** Registers the listener, which runs once the connection is started. */
     static void listen(Connection connection, CheckSettings settings, TransactionChecker checker, Decider decider)
             throws JMSException {
         Session session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -47,14 +50,14 @@ final class Questions implements MessageListener {
                 .setMessageListener(new Questions(session, settings, checker, decider));
     }
 
-    /** Always ends the session's transaction: a question that stayed in it would be consumed by the next commit. */
+    /** Always ends the session's transaction: a request left in it would be consumed by the next commit. */
     @Override
     public void onMessage(Message question) {
         boolean isAnswered = false;
         try {
             isAnswered = answer(question);
         } catch (JMSException e) {
-            LOG.warn("question about a transaction could not be answered: group={}", settings.group(), e);
+            LOG.warn("transaction check failed: group={}", settings.group(), e);
         } finally {
             settle(isAnswered);
         }
@@ -68,11 +71,11 @@ final class Questions implements MessageListener {
                 session.rollback();
             }
         } catch (JMSException e) {
-            LOG.warn("question about a transaction will be redelivered: group={}", settings.group(), e);
+            LOG.warn("transaction check request will be redelivered: group={}", settings.group(), e);
         }
     }
 
-    /** Whether the transaction is decided. */
+    /** Returns whether the transaction is now decided. */
     private boolean answer(Message question) throws JMSException {
         String id = question.getBody(String.class);
         BranchXid xid = BranchXid.parse(question.getStringProperty(Inquiry.XID));
@@ -83,7 +86,7 @@ final class Questions implements MessageListener {
                 return false;
             }
             LOG.warn(
-                    "transaction is given up, since nobody knows how it ended: id={} group={} checks={} deadLettered={}",
+                    "transaction abandoned, outcome still unknown: id={} group={} checks={} deadLettered={}",
                     id,
                     settings.group(),
                     checks,
@@ -99,7 +102,7 @@ final class Questions implements MessageListener {
         try {
             return Objects.requireNonNull(checker.check(id), "checker returned null");
         } catch (Exception e) {
-            LOG.warn("checker does not know how a transaction ended: id={} group={}", id, settings.group(), e);
+            LOG.warn("transaction checker failed, outcome unknown: id={} group={}", id, settings.group(), e);
             return Outcome.UNKNOWN;
         }
     }
@@ -108,7 +111,7 @@ final class Questions implements MessageListener {
         try {
             decider.decide(verb, xid);
         } catch (TransactionRolledBackException e) {
-            // An operator or another process has decided, so to ask again changes nothing.
+            // An operator or another process has decided, so checking again would change nothing.
             LOG.warn("transaction was already decided otherwise: xid={} wanted={}", xid, verb, e);
         }
     }

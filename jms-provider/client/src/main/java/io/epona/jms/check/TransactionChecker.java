@@ -1,24 +1,24 @@
 package io.epona.jms.check;
 
-/** Knows how transactions of the application's own ended. Called by a thread of Epona, one call at a time. */
+/** Looks up the outcome of the application's own transactions. Called on an Epona thread, one call at a time. */
 @FunctionalInterface
 public interface TransactionChecker {
-    /** How one ended. */
+    /** The outcome of a transaction. */
     enum Outcome {
-        /** It was committed for good: its messages are to be delivered. */
+        /** It committed durably: deliver its messages. */
         COMMITTED,
-        /** It was rolled back and cannot be committed any more: its messages are to be dropped. */
+        /** It was rolled back and can no longer commit: drop its messages. */
         ROLLED_BACK,
-        /** That is not certain yet; the broker asks again later. */
+        /** The outcome is not known yet; the broker retries with backoff. */
         UNKNOWN
     }
 
     /**
-     * Says how a transaction ended. Must not say that it was rolled back only because there is no trace of it: it may be about to
-     * commit. {@link IdTable#outcome} makes sure.
+     * Returns the outcome of a transaction. Do not report a rollback only because there is no trace of the transaction:
+     * it may be about to commit. {@link IdTable#outcome} handles that race.
      *
-     * @param id as it was given when its messages were sent
-     * @throws Exception of any kind, which means as much as {@link Outcome#UNKNOWN}; so does null
+     * @param id the id with which its messages were prepared
+     * @throws Exception of any kind, which counts as {@link Outcome#UNKNOWN}, as does a null result
      */
     Outcome check(String id) throws Exception;
 }

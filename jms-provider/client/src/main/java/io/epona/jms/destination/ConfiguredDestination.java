@@ -6,15 +6,15 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 
 /**
- * A queue or topic that an application server has made as a bean and given its name afterwards. The client takes the
- * destination that it stands for in its place, so both are equal and have the same hash code.
+ * A queue or topic that an application server has created as a JavaBean and named afterwards. The client substitutes
+ * the destination that it represents; both are equal and have the same hash code.
  */
 public interface ConfiguredDestination extends Destination {
     /** @throws IllegalArgumentException if it has no valid name */
     EponaDestination destination();
 
     /**
-     * What a given destination stands for, which is mostly itself.
+     * Returns the destination that the given one represents, which is usually itself.
      *
      * @throws jakarta.jms.InvalidDestinationException if it was configured without a valid name
      */

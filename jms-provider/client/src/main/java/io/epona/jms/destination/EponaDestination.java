@@ -11,18 +11,17 @@ import javax.naming.Referenceable;
 import javax.naming.StringRefAddr;
 
 /**
- * A queue or a topic, known by its name alone: unless it is temporary, it exists independently of any connection.
+ * A queue or topic, identified by its name. Unless it is temporary, it exists independently of any connection.
  *
- * <p>Immutable, safe for use by any thread. Two destinations are equal if they are of the same kind and have the same
- * name. A name is 1 to 1024 bytes long in UTF-8 and has neither control characters nor
- * halves of surrogate pairs.
+ * <p>Immutable and thread-safe. Two destinations are equal if they have the same kind and name. A name has 1 to 1024
+ * bytes in UTF-8, and contains neither control characters nor unpaired surrogates.
  */
 public abstract sealed class EponaDestination implements Destination, Referenceable, Serializable
         permits EponaQueue, EponaTopic {
     private static final long serialVersionUID = 1L;
     private static final String QUEUE_SCHEME = "queue://";
     private static final String TOPIC_SCHEME = "topic://";
-    /** By name, because the package of the factory depends on this one. */
+    /** Referenced by name, because the JNDI package depends on this one. */
     private static final String OBJECT_FACTORY = "io.epona.jms.jndi.EponaObjectFactory";
 
     /** The name, without a scheme. */
@@ -60,21 +59,21 @@ public abstract sealed class EponaDestination implements Destination, Referencea
         return name;
     }
 
-    /** The name with what else there is to say. */
+    /** The name with its options. */
     String text() {
         return name;
     }
 
-    /** Whether it is a temporary one that this application's connection has made, and is no more. */
+    /** Whether this is a temporary destination that this application's connection created and that no longer exists. */
     public boolean isDeleted() {
         return false;
     }
 
-    /** @param owner null if this connection has not made it */
+    /** @param owner null if another connection created it */
     final void delete(TemporaryOwner owner) throws JMSException {
         if (owner == null) {
             throw JmsErrors.of(
-                    ErrorCode.INVALID_DESTINATION, "another connection has made this destination: name=" + name);
+                    ErrorCode.INVALID_DESTINATION, "temporary destination belongs to another connection: name=" + name);
         }
         owner.delete(this);
     }
@@ -82,7 +81,7 @@ public abstract sealed class EponaDestination implements Destination, Referencea
     /** Whether this is a queue; if not, it is a topic. */
     public abstract boolean isQueue();
 
-    /** What a naming service stores to make an equal destination from it. */
+    /** A JNDI reference from which an equal destination can be created. */
     @Override
     public final Reference getReference() {
         return new Reference(getClass().getName(), new StringRefAddr("name", text()), OBJECT_FACTORY, null);

@@ -4,8 +4,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.TemporaryTopic;
 
 /**
- * A temporary topic: it ends with the connection that has made it, or when it is deleted. Whoever got it with a message can
- * send to it, and nothing else. Immutable, safe for use by any thread.
+ * A temporary topic, which exists until it is deleted or the connection that created it closes. Other connections,
+ * which get it as a message's reply-to, can only send to it. Immutable and thread-safe.
  */
 public final class EponaTemporaryTopic extends EponaTopic implements TemporaryTopic {
     private static final long serialVersionUID = 1L;
@@ -13,9 +13,9 @@ public final class EponaTemporaryTopic extends EponaTopic implements TemporaryTo
     private final transient TemporaryOwner owner;
 
     /**
-     * One of this name.
+     * Creates a reference to a temporary topic.
      *
-     * @param owner the connection that has made it, null if that is another one
+     * @param owner the connection that created it; null if another connection did
      */
     public EponaTemporaryTopic(String name, TemporaryOwner owner) {
         super(name);
@@ -23,9 +23,9 @@ public final class EponaTemporaryTopic extends EponaTopic implements TemporaryTo
     }
 
     /**
-     * Deletes it with all that is in it. Blocks until the broker has done that.
+     * Deletes the topic and its messages. Blocks until the broker has done so.
      *
-     * @throws JMSException if it has consumers, or another connection has made it
+     * @throws JMSException if it has consumers, or another connection created it
      */
     @Override
     public void delete() throws JMSException {

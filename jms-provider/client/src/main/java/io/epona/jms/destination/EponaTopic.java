@@ -9,13 +9,14 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
     private static final long serialVersionUID = 1L;
 
     private final boolean isPattern;
-    /** Where subscriptions begin that are made for it, as {@link Beginning#parse} reads it; null for now. */
+    /** The start position of new subscriptions, in the syntax of {@link Beginning#parse}; null for the current end. */
     private final String from;
 
     /**
-     * A topic of this name, which may have an option: subscriptions to {@code prices?from=-2h} begin two hours ago.
+     * Creates a topic. The name may carry a start position: subscriptions to {@code prices?from=-2h} start two hours
+     * ago.
      *
-     * @throws IllegalArgumentException if the name is not valid, see {@link EponaDestination}, or the option is not
+     * @throws IllegalArgumentException if the name (see {@link EponaDestination}) or the option is invalid
      */
     public EponaTopic(String name) {
         this(TopicText.of(name));
@@ -27,24 +28,24 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
         this.from = text.from();
     }
 
-    /** The topic of this name, even if that looks as if it had an option. */
+    /** Creates a topic with exactly this name, without parsing options. */
     public static EponaTopic named(String name) {
         return new EponaTopic(new TopicText(name, null));
     }
 
     /**
-     * The same topic, for subscriptions that begin elsewhere.
+     * Returns this topic with a start position for new subscriptions.
      *
-     * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h}, or the
-     *     id of a message
-     * @throws IllegalArgumentException if it is none of these
+     * @param point {@code start}, {@code end}, a time such as {@code 2026-12-19T10:00:00Z}, an age such as {@code -2h},
+     *     or a message id
+     * @throws IllegalArgumentException if the position is invalid
      */
     public final EponaTopic from(String point) {
         Beginning.parse(point);
         return new EponaTopic(new TopicText(name(), point));
     }
 
-    /** Where subscriptions begin that are made for it. */
+    /** The start position of new subscriptions. */
     public final Beginning beginning() {
         return from == null ? Beginning.AT_END : Beginning.parse(from);
     }
@@ -59,7 +60,7 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
         return false;
     }
 
-    /** Whether it stands for all topics that match: it can be subscribed to, not sent to. */
+    /** Whether the name is a wildcard pattern, which can be subscribed to but not sent to. */
     public final boolean isPattern() {
         return isPattern;
     }

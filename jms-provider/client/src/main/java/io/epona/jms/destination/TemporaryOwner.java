@@ -2,11 +2,11 @@ package io.epona.jms.destination;
 
 import jakarta.jms.JMSException;
 
-/** The connection that has made temporary destinations. Not for applications. */
+/** The connection that created a temporary destination. Not for use by applications. */
 public interface TemporaryOwner {
     /** Blocks until the broker has deleted it. */
     void delete(EponaDestination temporary) throws JMSException;
 
-    /** Whether it was made and is not deleted. */
+    /** Whether the destination was created and has not been deleted. */
     boolean isAlive(EponaDestination temporary);
 }

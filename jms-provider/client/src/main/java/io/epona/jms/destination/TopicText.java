@@ -7,21 +7,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A topic as people write it: its name and, behind a question mark, where subscriptions to it begin.
+ * The text form of a topic: its name and, after a question mark, an optional start position.
  *
- * @param from null if they begin now
+ * @param from null for the current end
  */
 record TopicText(String name, String from) {
     private static final String FROM = "from";
     private static final Pattern WITH_OPTION = Pattern.compile("([^?]+)\\?(\\w+)=(.*)", Pattern.DOTALL);
 
-    /** @throws IllegalArgumentException if there is another option, or it has a value that is not allowed */
+    /** @throws IllegalArgumentException if the option is unknown or its value is invalid */
     static TopicText of(String text) {
         Matcher matcher = text == null ? null : WITH_OPTION.matcher(text);
         if (matcher == null || !matcher.matches()) {
             return new TopicText(text, null);
         } else if (!matcher.group(2).equals(FROM)) {
-            throw new IllegalArgumentException("has no such option: option=" + matcher.group(2) + " nearest="
+            throw new IllegalArgumentException("unknown topic option: option=" + matcher.group(2) + " nearest="
                     + Nearest.to(matcher.group(2), Stream.of(FROM)) + " topic=" + text);
         }
         Beginning.parse(matcher.group(3));

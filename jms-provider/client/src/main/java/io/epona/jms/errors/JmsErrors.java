@@ -24,7 +24,7 @@ import jakarta.jms.TransactionInProgressRuntimeException;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.TransactionRolledBackRuntimeException;
 
-/** Makes the JMS exception that the specification names for an error. */
+/** Creates the JMS exception that the specification prescribes for an error code. */
 public final class JmsErrors {
     private JmsErrors() {}
 
@@ -50,7 +50,7 @@ public final class JmsErrors {
         };
     }
 
-    /** The checked exception for this code, with what caused it. */
+    /** The checked exception for this code, with a cause. */
     public static JMSException of(ErrorCode code, String text, Throwable cause) {
         JMSException exception = of(code, text);
         if (cause instanceof Exception linked) {
@@ -60,7 +60,7 @@ public final class JmsErrors {
         return exception;
     }
 
-    /** The unchecked twin that the simplified API throws in place of a checked exception. */
+    /** The runtime exception that the simplified API throws in place of a checked one. */
     public static JMSRuntimeException unchecked(JMSException e) {
         String reason = e.getMessage();
         String label = e.getErrorCode();

@@ -14,7 +14,7 @@ import javax.naming.Context;
 import javax.naming.Name;
 import javax.naming.NamingException;
 
-/** The names of one level, and what they stand for: an object or the next level. Immutable once made. */
+/** One level of the JNDI tree: maps names to objects or to subcontexts. Immutable once built. */
 final class Bindings {
     private static final String[] DEFAULT_FACTORIES = {
         "ConnectionFactory", "QueueConnectionFactory", "TopicConnectionFactory"
@@ -22,14 +22,14 @@ final class Bindings {
     private static final String DEFAULT_XA_FACTORY = "XAConnectionFactory";
 
     private final Map<String, Object> entries = new TreeMap<>();
-    /** Makes what is not listed, null if there is nothing but what is. */
+    /** Creates an object for any name; null if this level has only fixed entries. */
     private final Function<String, Object> onDemand;
 
     private Bindings(Function<String, Object> onDemand) {
         this.onDemand = onDemand;
     }
 
-    /** What the properties of an environment name, with the default names. */
+    /** Builds the tree from an environment's properties, plus the default names. */
     static Bindings of(Hashtable<?, ?> environment) throws NamingException {
         Login login = Login.of(environment);
         Bindings root = new Bindings(null);
@@ -80,7 +80,7 @@ final class Bindings {
             case "queue" -> put(key, name, value, EponaQueue::new);
             case "topic" -> put(key, name, value, EponaTopic::new);
             default -> {
-                // A property of JNDI itself, or of somebody else.
+                // A property of JNDI itself, or of another library.
             }
         }
     }
@@ -108,7 +108,7 @@ final class Bindings {
 
     private static ConfigurationException clash(String key, String part) {
         return new ConfigurationException(
-                "name cannot be an object and a context at a time: property=" + key + " part=" + part);
+                "name cannot be both an object and a context: property=" + key + " part=" + part);
     }
 
     private static Object create(String key, String value, Function<String, Object> constructor)
@@ -117,28 +117,28 @@ final class Bindings {
             return constructor.apply(value);
         } catch (IllegalArgumentException e) {
             ConfigurationException refusal =
-                    new ConfigurationException("value not allowed: property=" + key + " reason=" + e.getMessage());
+                    new ConfigurationException("invalid value: property=" + key + " reason=" + e.getMessage());
             refusal.initCause(e);
             throw refusal;
         }
     }
 
-    /** The object or the next level with this name, null if there is none. */
+    /** The object or subcontext with this name, null if there is none. */
     Object get(String name) {
         return entries.get(name);
     }
 
-    /** Whether it makes objects of any name. */
+    /** Whether this level creates an object for any name. */
     boolean isOnDemand() {
         return onDemand != null;
     }
 
-    /** @throws IllegalArgumentException if the name is not allowed */
+    /** @throws IllegalArgumentException if the name is invalid */
     Object create(String name) {
         return onDemand.apply(name);
     }
 
-    /** What is listed, in order of names. */
+    /** The fixed entries, sorted by name. */
     Map<String, Object> entries() {
         return Collections.unmodifiableMap(entries);
     }

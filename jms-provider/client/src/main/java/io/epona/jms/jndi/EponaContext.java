@@ -17,7 +17,7 @@ import javax.naming.NamingException;
 import javax.naming.NotContextException;
 import javax.naming.OperationNotSupportedException;
 
-/** A context that properties have made: to look up and to list, not to change. Safe for use by any thread. */
+/** A read-only JNDI context built from properties. Thread-safe. */
 final class EponaContext implements Context {
     private final Bindings bindings;
     private final Name path;
@@ -40,7 +40,7 @@ final class EponaContext implements Context {
         return lookup(new CompositeName(name));
     }
 
-    /** @throws NameNotFoundException with the part that is not there as the remaining name */
+    /** @throws NameNotFoundException with the unresolved part as the remaining name */
     @Override
     public Object lookup(Name name) throws NamingException {
         Bindings level = bindings;
@@ -54,7 +54,7 @@ final class EponaContext implements Context {
             } else if (next == null) {
                 throw at(new NameNotFoundException("name not found: name=" + name), name, i);
             } else if (i + 1 < name.size()) {
-                throw at(new NotContextException("name is that of an object: name=" + name), name, i + 1);
+                throw at(new NotContextException("name is bound to an object, not a context: name=" + name), name, i + 1);
             } else {
                 return next;
             }
@@ -121,7 +121,7 @@ final class EponaContext implements Context {
         if (lookup(name) instanceof EponaContext context) {
             return context;
         }
-        throw at(new NotContextException("name is that of an object: name=" + name), name, name.size());
+        throw at(new NotContextException("name is bound to an object, not a context: name=" + name), name, name.size());
     }
 
     private Map<String, Object> objects() throws NamingException {
@@ -181,7 +181,7 @@ final class EponaContext implements Context {
     public void close() {}
 
     private static OperationNotSupportedException readOnly(String method) {
-        return new OperationNotSupportedException("context is made of properties and read-only: method=" + method);
+        return new OperationNotSupportedException("context is read-only: method=" + method);
     }
 
     @Override

@@ -6,18 +6,18 @@ import javax.naming.NamingException;
 import javax.naming.spi.InitialContextFactory;
 
 /**
- * Makes initial contexts from properties: {@code connectionFactory.<name>=<URI>}, {@code xaConnectionFactory.<name>=<URI>},
- * {@code queue.<name>=<queue>} and {@code topic.<name>=<topic>}. Factories have the user that the security properties of the
- * environment name. Stateless, for any thread.
+ * Creates initial contexts from properties: {@code connectionFactory.<name>=<URI>}, {@code
+ * xaConnectionFactory.<name>=<URI>}, {@code queue.<name>=<queue>} and {@code topic.<name>=<topic>}. The environment's
+ * security principal and credentials become the factories' default user. Stateless and thread-safe.
  */
 public final class EponaInitialContextFactory implements InitialContextFactory {
     /** For JNDI, which calls it by reflection. */
     public EponaInitialContextFactory() {}
 
     /**
-     * A context with what the environment names, which cannot be changed.
+     * Creates a read-only context with the environment's bindings.
      *
-     * @throws javax.naming.ConfigurationException naming the property that is wrong
+     * @throws javax.naming.ConfigurationException naming the invalid property
      */
     @Override
     public Context getInitialContext(Hashtable<?, ?> environment) throws NamingException {

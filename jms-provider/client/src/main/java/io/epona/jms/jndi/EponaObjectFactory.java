@@ -39,10 +39,11 @@ public final class EponaObjectFactory implements ObjectFactory {
     public EponaObjectFactory() {}
 
     /**
-     * The object that the reference describes.
+     * Creates the object that the reference describes.
      *
-     * @return null if it is no reference to one of these classes or their interfaces, so that other factories are asked
-     * @throws NamingException if the reference lacks something or has a value that is not allowed
+     * @return null if the reference is not to one of these classes or their interfaces, so that JNDI tries other
+     *     factories
+     * @throws NamingException if an attribute is missing or invalid
      */
     @Override
     public Object getObjectInstance(Object object, Name name, Context context, Hashtable<?, ?> environment)
@@ -54,7 +55,7 @@ public final class EponaObjectFactory implements ObjectFactory {
             return create(reference);
         } catch (IllegalArgumentException e) {
             NamingException refusal = new NamingException(
-                    "reference not understood: class=" + reference.getClassName() + " reason=" + e.getMessage());
+                    "invalid JNDI reference: class=" + reference.getClassName() + " reason=" + e.getMessage());
             refusal.initCause(e);
             throw refusal;
         }

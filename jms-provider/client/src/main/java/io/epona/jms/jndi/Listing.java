@@ -3,7 +3,7 @@ package io.epona.jms.jndi;
 import java.util.Iterator;
 import javax.naming.NamingEnumeration;
 
-/** A list as JNDI wants it. For one thread. */
+/** Adapts an iterator to a NamingEnumeration. Not thread-safe. */
 final class Listing<T> implements NamingEnumeration<T> {
     private final Iterator<T> rest;
 

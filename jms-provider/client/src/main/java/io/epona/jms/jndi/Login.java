@@ -8,7 +8,7 @@ import java.util.Hashtable;
 import javax.naming.ConfigurationException;
 import javax.naming.Context;
 
-/** The user that an environment names for the connections of its factories; never shown. Immutable. */
+/** The credentials that a JNDI environment gives its connection factories; never logged. Immutable. */
 final class Login {
     private final String user;
     private final String password;
@@ -19,16 +19,16 @@ final class Login {
     }
 
     /**
-     * What the environment says; nobody if it says nothing.
+     * Reads the credentials from an environment; anonymous if it has none.
      *
      * @param environment null for an empty one
-     * @throws ConfigurationException naming the property that is wrong, without its value
+     * @throws ConfigurationException naming the invalid property, without its value
      */
     static Login of(Hashtable<?, ?> environment) throws ConfigurationException {
         Object principal = environment == null ? null : environment.get(Context.SECURITY_PRINCIPAL);
         Object credentials = environment == null ? null : environment.get(Context.SECURITY_CREDENTIALS);
         if (principal != null && !(principal instanceof String)) {
-            throw refused(Context.SECURITY_PRINCIPAL, "must be a text");
+            throw refused(Context.SECURITY_PRINCIPAL, "must be a String");
         }
         String user = (String) principal;
         if (credentials != null && (user == null || user.isEmpty())) {
@@ -51,13 +51,13 @@ final class Login {
             return new String(characters);
         }
         if (credentials != null && !(credentials instanceof String)) {
-            throw refused(Context.SECURITY_CREDENTIALS, "must be a text or an array of characters");
+            throw refused(Context.SECURITY_CREDENTIALS, "must be a String or a char array");
         }
         return (String) credentials;
     }
 
     private static ConfigurationException refused(String property, String reason) {
-        return new ConfigurationException("value not allowed: property=" + property + " reason=" + reason);
+        return new ConfigurationException("invalid value: property=" + property + " reason=" + reason);
     }
 
     EponaConnectionFactory factory(String uri) {

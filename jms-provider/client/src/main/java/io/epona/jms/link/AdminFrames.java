@@ -23,9 +23,9 @@ import io.epona.protocol.wire.StepDownEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** The frames that an administrator writes. */
+/** Encodes administrative request frames. */
 final class AdminFrames {
-    /** No fixed part of a frame, with the lengths of its texts, is longer. */
+    /** Upper bound on the fixed part of a frame, including the length prefixes of its strings. */
     private static final int FIXED_LENGTH = 128;
 
     private AdminFrames() {}
@@ -112,7 +112,7 @@ final class AdminFrames {
         });
     }
 
-    /** @param changes by key; null takes the key back */
+    /** @param changes values by key; a null value removes the property */
     static Frame setProperties(
             int request, DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes) {
         byte[] text = bytes(name);

@@ -25,14 +25,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/** What an administrator asks of a broker. Any thread; methods that block say so and take the lock themselves. */
+/** Sends administrative requests over a session. Any thread; blocking methods take the session lock themselves. */
 public final class Administration {
     private static final int QUOTED_LENGTH = 100;
 
     private final SessionMonitor monitor;
     private final SessionRequests requests;
     private final SessionLink link;
-    /** Answers that say more than yes, by request. */
+    /** Responses that carry data, by request number. */
     private final Map<Integer, Object> answers = new HashMap<>();
 
     Administration(SessionContext context, SessionRequests requests, SessionLink link) {
@@ -42,48 +42,48 @@ public final class Administration {
     }
 
     /**
-     * What the broker says of a queue, topic or subscription.
+     * One queue, topic or subscription in a listing.
      *
      * @param kind NONE for a subscription
-     * @param clientId of a subscription, else empty
-     * @param properties that a queue or topic was given for itself
+     * @param clientId the subscription's client id, else empty
+     * @param properties properties set on this queue or topic, which override the broker's settings
      */
     public record Row(
             DestinationKind kind, String name, String clientId, Counts counts, Map<String, String> properties) {}
 
-    /** How much there is of what. */
+    /** The statistics of a queue, topic or subscription. */
     public record Counts(long messages, long inFlight, long delayed, long bytes, long consumers, long subscriptions) {}
 
-    /** Some rows, and whether they are the last ones. */
+    /** One page of a listing, and whether it is the last. */
     public record Page(List<Row> rows, boolean isComplete) {}
 
-    /** Where the broker goes on in a queue. */
+    /** The position in a queue at which the broker continues a bulk operation. */
     public record Place(long lastMessage, int priority, long afterMessage) {
-        /** Before the first message of those that there are now. */
+        /** Before the first of the messages that are in the queue now. */
         public static final Place START = new Place(0, 9, 0);
     }
 
     /**
-     * What was done, and from where to go on.
+     * The result of one step of a bulk operation, and the cursor for the next.
      *
-     * @param passedOver messages that were selected but are in flight
+     * @param passedOver messages that matched but were skipped because they are in flight
      */
     public record Handled(long count, long passedOver, Place place, boolean isComplete) {}
 
-    /** Which messages are meant. */
+    /** The messages of a queue that match a selector. */
     public record Selection(String queue, String selector) {}
 
-    /** Blocks until the broker has answered. */
+    /** Blocks until the broker responds. */
     public Page listDestinations(DestinationKind kind, Row after, int limit, String pattern) throws JMSException {
         return (Page) ask(number -> AdminFrames.listDestinations(number, kind, after, limit, pattern), "list");
     }
 
-    /** Blocks until the broker has answered. */
+    /** Blocks until the broker responds. */
     public Page listSubscriptions(String topic, Row after, int limit) throws JMSException {
         return (Page) ask(number -> AdminFrames.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
     }
 
-    /** Blocks until the broker has read users and rights again. */
+    /** Blocks until the broker has reloaded users and permissions. */
     public void reload() throws JMSException {
         ask(AdminFrames::reload, "reload");
     }
@@ -93,10 +93,10 @@ public final class Administration {
         ask(number -> AdminFrames.stepDown(number, term), "step down term=" + term);
     }
 
-    /** Some rows of a report, each with its values by name, and behind which place there are more. */
+    /** One page of a report, with each row's values by column name, and the cursor for the next page. */
     public record ReportPage(List<Map<String, Object>> rows, long next, boolean isComplete) {}
 
-    /** Blocks until the broker has answered. */
+    /** Blocks until the broker responds. */
     public ReportPage inspect(String report, String about, long after, int limit) throws JMSException {
         return (ReportPage)
                 ask(number -> AdminFrames.inspect(number, report, about, after, limit), "report name=" + report);
@@ -107,32 +107,33 @@ public final class Administration {
         ask(number -> AdminFrames.closeConnection(number, connection), "close connection=" + connection);
     }
 
-    /** Blocks until the destination is there for good. */
+    /** Blocks until the creation is durable. */
     public void create(DestinationKind kind, String name) throws JMSException {
         ask(number -> AdminFrames.create(number, kind, name), "create name=" + name);
     }
 
     /**
-     * Blocks until the destination has the properties for good.
+     * Blocks until the change is durable.
      *
-     * @param isToBeCreated whether to create it if there is none
-     * @param changes by key; null takes the key back
+     * @param isToBeCreated whether to create the destination if it does not exist
+     * @param changes values by key; a null value removes the property
      */
     public void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
         ask(number -> AdminFrames.setProperties(number, kind, name, isToBeCreated, changes), "set name=" + name);
     }
 
-    /** Blocks until the destination is gone for good, and returns how many messages went with it. */
+    /** Blocks until the deletion is durable, and returns the number of messages dropped. */
     public long delete(DestinationKind kind, String name, boolean isForced) throws JMSException {
         return ((Handled) ask(number -> AdminFrames.delete(number, kind, name, isForced), "delete name=" + name))
                 .count();
     }
 
     /**
-     * Blocks until the broker has removed some messages for good.
+     * Removes one batch of messages. Blocks until the removal is durable.
      *
-     * @param isForced whether also before clients have said, after a restart of the broker, what they still have
+     * @param isForced whether to purge even while a restarted broker still waits for clients to report their
+     *     unacknowledged messages
      */
     public Handled purge(Selection selection, Place place, int limit, boolean isForced) throws JMSException {
         return (Handled) ask(
@@ -140,7 +141,7 @@ public final class Administration {
                 "purge queue=" + selection.queue());
     }
 
-    /** Blocks until the broker has moved some messages for good. */
+    /** Moves one batch of messages. Blocks until the move is durable. */
     public Handled move(Selection selection, String target, Place place, int limit) throws JMSException {
         return (Handled) ask(
                 number -> AdminFrames.move(number, selection, target, place, limit),
@@ -148,18 +149,19 @@ public final class Administration {
     }
 
     /**
-     * Messages that came to a queue or topic, and the queue in which they are to come again.
+     * A range of a destination's history, and the queue to replay it into.
      *
-     * @param toMs before when they came, 0 for all until now
-     * @param name by which the broker finds the replay again, empty for none
+     * @param toMs exclusive end of the range, 0 for now
+     * @param name under which the broker finds the replay again, empty for none
      */
     public record Past(
             DestinationKind kind, String source, long fromMs, long toMs, String selector, String target, String name) {}
 
     /**
-     * Blocks until the broker has begun a replay, or done some of it for good.
+     * Starts a replay or runs one step of it. Blocks until the step is durable.
      *
-     * @param place where it goes on, with the replay as last message; {@link Place#START} to begin one
+     * @param place where to continue, with the replay number as its last message; {@link Place#START} starts a new
+     *     replay
      */
     public Handled replay(Past past, Place place) throws JMSException {
         return (Handled) ask(
@@ -168,9 +170,9 @@ public final class Administration {
     }
 
     /**
-     * Blocks until the name of a replay is free for good.
+     * Releases the name of a replay. Blocks until that is durable.
      *
-     * @param replay the number that the name must stand for, 0 for any
+     * @param replay the replay number that the name must refer to, 0 for any
      */
     public void forgetReplay(Past past, long replay) throws JMSException {
         ask(
@@ -179,9 +181,9 @@ public final class Administration {
     }
 
     /**
-     * As {@link #move}, for those that wait for their time.
+     * Changes the delivery time of one batch of delayed messages. Blocks like {@link #move}.
      *
-     * @param dueMs until when they wait then; 0 for no longer, negative to remove them
+     * @param dueMs the new delivery time; 0 delivers at once, a negative value removes the messages
      */
     public Handled reschedule(Selection selection, long dueMs, Place place, int limit) throws JMSException {
         return (Handled) ask(
@@ -189,10 +191,10 @@ public final class Administration {
                 "reschedule queue=" + selection.queue());
     }
 
-    /** When a schedule is due. */
+    /** The name, cron expression and time zone of a schedule. */
     public record Appointment(String name, String cron, String zone) {}
 
-    /** Blocks until a schedule is there for good. */
+    /** Blocks until the schedule is durable. */
     public void createSchedule(
             DestinationKind kind,
             String destination,
@@ -205,15 +207,16 @@ public final class Administration {
                 "schedule name=" + appointment.name());
     }
 
-    /** Blocks until a schedule is gone for good. */
+    /** Blocks until the deletion is durable. */
     public void deleteSchedule(String name) throws JMSException {
         ask(number -> AdminFrames.deleteSchedule(number, name), "delete schedule=" + name);
     }
 
     /**
-     * What a consumer consumes from, with the number of the message where it is to begin. Blocks while the broker looks for that.
+     * Returns the source with its start position resolved to a message number. Blocks while the broker searches its
+     * log.
      *
-     * @throws JMSException if the broker does not have the message any more, or is too old
+     * @throws JMSException if the broker no longer has the message, or is too old
      */
     public Source located(Source source) throws JMSException {
         Beginning beginning = source.terms().beginning();
@@ -227,7 +230,7 @@ public final class Administration {
         if (link.protocolVersion() < Protocol.BEGINNING_VERSION) {
             throw JmsErrors.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for subscriptions that begin in the past: protocolVersion="
+                    "broker is too old for subscriptions with a start position: protocolVersion="
                             + link.protocolVersion());
         } else if (beginning.messageId() == null) {
             return beginning.position();
@@ -236,10 +239,10 @@ public final class Administration {
         if (handled.count() == 0) {
             throw JmsErrors.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "log does not have the message: messageId=" + beginning.messageId() + " destination="
+                    "message not found in the log: messageId=" + beginning.messageId() + " destination="
                             + destination);
         }
-        // A subscription begins behind a position.
+        // A subscription starts after its position.
         return handled.place().lastMessage() - 1;
     }
 
@@ -254,20 +257,20 @@ public final class Administration {
         return handled;
     }
 
-    /** Whether the broker's log has a message. Blocks while the broker looks for it. */
+    /** Whether the broker's log contains the message. Blocks during the search. */
     public boolean isStored(String messageId) throws JMSException {
         if (link.protocolVersion() < Protocol.BEGINNING_VERSION) {
             throw JmsErrors.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to look for messages: protocolVersion=" + link.protocolVersion());
+                    "broker is too old to search for messages: protocolVersion=" + link.protocolVersion());
         }
         return locate(DestinationKind.NONE, "", messageId).count() != 0;
     }
 
     /**
-     * Has a durable subscription begin elsewhere; blocks until it does.
+     * Moves a durable subscription to another position. Blocks until it has moved.
      *
-     * @param clientId empty if only one client has a subscription of this name
+     * @param clientId may be empty if only one client has a subscription of this name
      */
     public void seek(String clientId, String subscription, Beginning beginning) throws JMSException {
         long position = position(DestinationKind.TOPIC, "", beginning);
@@ -309,7 +312,7 @@ public final class Administration {
         }
     }
 
-    // Events of the event loop, which take the lock
+    // Called by the event loop; these methods take the lock
 
     void onListed(DestinationsListedDecoder frame) {
         int request = (int) frame.request();
@@ -339,7 +342,7 @@ public final class Administration {
 
     void onHandled(MessagesHandledDecoder frame) {
         Place place = new Place(frame.lastMessage(), frame.priority(), frame.afterMessage());
-        // Older brokers do not say it.
+        // Older brokers do not send this field.
         long passedOver = Math.max(0, frame.passedOver());
         answer((int) frame.request(), new Handled(frame.count(), passedOver, place, frame.complete() != 0));
     }

@@ -8,14 +8,14 @@ import io.epona.protocol.scram.ScramException;
 import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.channel.EventLoop;
 
-/** One socket's proof that both sides know the user. Event loop only. */
+/** The client side of the mutual SCRAM authentication of one link. Event loop only. */
 final class Authentication {
     private final Credentials credentials;
     private final EventLoop loop;
     private final Runnable onDone;
     private final ScramClient client;
 
-    /** @param onDone runs on the event loop when the broker has been convinced, and has convinced this side */
+    /** @param onDone runs on the event loop once both sides have authenticated each other */
     Authentication(Credentials credentials, EventLoop loop, Runnable onDone) {
         this.credentials = credentials;
         this.loop = loop;
@@ -28,8 +28,8 @@ final class Authentication {
     }
 
     /**
-     * Deriving keys is slow on purpose, and must not stop all connections of the process. They may all be closed before it
-     * is done.
+     * Key derivation is deliberately slow, so it runs off the event loop that all connections share. The loop may have
+     * stopped by the time it finishes.
      */
     void onChallenge(FrameReader reader, String challenge) {
         Thread thread = new Thread(() -> answer(reader, challenge), "epona-client-proof");
@@ -58,6 +58,6 @@ final class Authentication {
     private Failure refusal(ScramException e) {
         return new Failure(
                 ErrorCode.AUTHENTICATION_FAILED,
-                "broker is not to be trusted: user=" + credentials.user() + " reason=" + e.getMessage());
+                "broker failed authentication: user=" + credentials.user() + " reason=" + e.getMessage());
     }
 }

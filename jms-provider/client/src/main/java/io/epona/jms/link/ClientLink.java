@@ -26,8 +26,9 @@ import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
 
 /**
- * A connection that outlives its sockets. It connects at once, but introduces itself to the broker only when its client id
- * is final; from then on a lost socket is replaced behind the application's back. Any thread; methods that block say so.
+ * A logical connection to a broker that survives the loss of its socket. It connects at once, but performs the
+ * handshake only when its client id is final; from then on it reconnects transparently. Any thread; blocking methods
+ * are marked.
  */
 public final class ClientLink implements BranchLink {
     private static final long WATCH_INTERVAL_MS = 1_000;
@@ -58,10 +59,9 @@ public final class ClientLink implements BranchLink {
     }
 
     /**
-     * Connects a socket and, if there is a user, has the broker know it. Blocks for the connect timeout at most, for each
-     * host.
+     * Connects a socket and authenticates the user, if there is one. Blocks for at most the connect timeout per host.
      *
-     * @param onFailure hears on the event loop when the connection, or a consumer of it, is lost for good
+     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently
      * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
@@ -69,7 +69,7 @@ public final class ClientLink implements BranchLink {
         return connect(way, ClientRuntime.SHARED, onFailure);
     }
 
-    /** As the other one, but shares only with others of the same runtime. */
+    /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
     public static ClientLink connect(Way way, ClientRuntime runtime, Consumer<JMSException> onFailure)
             throws JMSException {
         ClientLink link = new ClientLink(way, runtime, runtime.loop().acquire(), onFailure);
@@ -86,16 +86,16 @@ public final class ClientLink implements BranchLink {
     }
 
     /**
-     * Has a broker welcome the connection, if none has yet. Blocks.
+     * Performs the handshake, unless it was done before. Blocks.
      *
      * @param clientId the JMS client id, empty for none
-     * @throws jakarta.jms.InvalidClientIDException if the client id is in use; another may be tried
+     * @throws jakarta.jms.InvalidClientIDException if the client id is in use; the caller may try another
      */
     public void introduce(String clientId) throws JMSException {
         introducing.lock();
         try {
             if (!isIntroduced) {
-                await(outcome -> life.introduce(clientId, outcome), "introduce clientId=" + clientId);
+                await(outcome -> life.introduce(clientId, outcome), "handshake clientId=" + clientId);
                 isIntroduced = true;
             }
         } finally {
@@ -116,14 +116,16 @@ public final class ClientLink implements BranchLink {
         }
     }
 
-    /** @throws jakarta.jms.IllegalStateException if the connection was closed meanwhile, and the event loop with it */
+    /**
+     * @throws jakarta.jms.IllegalStateException if the connection was closed meanwhile and the event loop has stopped
+     */
     private void execute(Runnable task) throws JMSException {
         if (!Transports.execute(loop, task)) {
             throw JmsErrors.of(ErrorCode.CLOSED, "connection is closed");
         }
     }
 
-    /** Blocks until a broker has opened the session; the connection must be introduced. */
+    /** Blocks until the broker has opened the session. The handshake must be complete. */
     public ClientSession openSession(boolean isTransacted) throws JMSException {
         int number = routes.nextSession();
         ClientSession session = new ClientSession(
@@ -141,7 +143,9 @@ public final class ClientLink implements BranchLink {
         }
     }
 
-    /** No two sessions of any client may have the same one, or the broker would take sends for repetitions; 0 is none. */
+    /**
+     * Producer ids must be unique across all clients, or the broker would discard sends as duplicates. 0 means none.
+     */
     private long newProducerId() {
         long id = random.nextLong();
         while (id == 0) {
@@ -151,10 +155,9 @@ public final class ClientLink implements BranchLink {
     }
 
     /**
-     * Says goodbye to the broker, which forgets the connection. Sessions are to be closed before. Blocks until that is
-     * said, a second or two at most: a process that ends next would else leave its messages locked for a while. As long
-     * as sessions that were closed have to do with branches of distributed transactions, and somebody can still end those,
-     * that is put off.
+     * Disconnects, so that the broker discards the connection's state. Close the sessions first. Blocks until the
+     * disconnect is sent, for a second or two at most: a process that exits without it would leave its messages locked
+     * for a while. The close is deferred while a closed session takes part in an XA branch that can still be completed.
      */
     public void close() {
         isCloseDue = true;
@@ -170,13 +173,16 @@ public final class ClientLink implements BranchLink {
         return routes.sessions().stream().anyMatch(session -> sharedBranches().involves(session.branches()));
     }
 
-    /** As {@link #close}, but puts nothing off: whoever may have had something left to end is gone. */
+    /** Like {@link #close}, but never deferred: no transaction manager is left to complete the XA branches. */
     public void abandon() {
         isCloseDue = true;
         end();
     }
 
-    /** A transaction manager that was taken down with its application ends nothing any more. Event loop. */
+    /**
+     * Polls a deferred close: a transaction manager that was undeployed with its application completes nothing. Event
+     * loop.
+     */
     private void watch() {
         boolean isUsed = routes.sessions().stream()
                 .anyMatch(session -> session.isCloseDue() && sharedBranches().canEnd(session.branches()));
@@ -192,7 +198,7 @@ public final class ClientLink implements BranchLink {
             CompletableFuture<Void> said = new CompletableFuture<>();
             loop.execute(() -> life.close(() -> said.complete(null)));
             if (loop.inEventLoop()) {
-                // It cannot wait for its own end.
+                // The event loop cannot wait for its own termination.
                 said.thenRun(() -> BareThreads.newThread(runtime.loop()::release, "epona-client-end")
                         .start());
             } else {
@@ -217,7 +223,6 @@ public final class ClientLink implements BranchLink {
         return !isCloseDue && life.isConnected();
     }
 
-    /** The temporary destinations of the connection. */
     public TemporaryNames temporaryNames() {
         return temporaryNames;
     }
@@ -232,7 +237,9 @@ public final class ClientLink implements BranchLink {
         return life.checksSends();
     }
 
-    /** Whether it is, or was last, connected to the same broker as another one, as far as is known, and shares a runtime with it. */
+    /**
+     * Whether both connections share a runtime and, as far as is known, are or were last connected to the same broker.
+     */
     public boolean canShareBranches(ClientLink other) {
         return this == other
                 || runtime == other.runtime

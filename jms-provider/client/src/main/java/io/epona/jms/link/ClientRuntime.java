@@ -3,11 +3,11 @@ package io.epona.jms.link;
 import io.epona.jms.branch.SharedBranches;
 
 /**
- * What links have in common: an event loop and sockets, which are there as long as one needs them, and which session has a part
- * in which branch. Thread-safe.
+ * The resources that connections share: the event loop and sockets, which exist while a connection needs them, and the
+ * registry of XA branches. Thread-safe.
  */
 public final class ClientRuntime {
-    /** That of everybody who has none of their own. */
+    /** The default runtime of the process. */
     public static final ClientRuntime SHARED = new ClientRuntime();
 
     private final SharedLoop loop = new SharedLoop();

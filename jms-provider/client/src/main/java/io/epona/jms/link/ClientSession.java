@@ -27,8 +27,8 @@ import jakarta.jms.JMSException;
 import java.util.function.IntFunction;
 
 /**
- * A session as the broker knows it: sends, acknowledges, commits, and survives the loss of the link. Any thread; methods
- * that block say so, and wait out an outage.
+ * The protocol side of a JMS session: owns its sender, consumers, transaction and XA branches, and closes them. It
+ * survives reconnects. Any thread; blocking methods are marked, and wait through an outage.
  */
 public final class ClientSession implements SessionBranches.Owner {
     private static final Failure CLOSED = new Failure(ErrorCode.CLOSED, "session is closed");
@@ -102,10 +102,10 @@ public final class ClientSession implements SessionBranches.Owner {
     }
 
     /**
-     * The delivery that {@link Receiving#next} shows next, which stays as if nobody had seen it; null if there is none now.
-     * Lock held.
+     * Peeks at the delivery that {@link Receiving#next} would return, without consuming it; null if there is none. Lock
+     * held.
      *
-     * @throws JMSException if the connection has failed for good
+     * @throws JMSException if the connection has failed permanently
      */
     public Delivery upcoming(ClientConsumer consumer) throws JMSException {
         assert monitor.isHeld();
@@ -114,27 +114,24 @@ public final class ClientSession implements SessionBranches.Owner {
         return isThere ? consumer.deliveries().firstWaiting(1).get(0) : null;
     }
 
-    /** The session's work on branches of distributed transactions. */
     public SessionBranches branches() {
         return branches;
     }
 
-    /** The session's browsers. */
     public Browsing browsing() {
         return browsing;
     }
 
-    /** What an administrator asks through the session. */
     public Administration administration() {
         return administration;
     }
 
-    /** What a connection consumer does with its messages. */
+    /** Loads a connection consumer's messages into server sessions. */
     public Loading loading() {
         return loading;
     }
 
-    /** For something of the session that is closed now. */
+    /** Returns the deadline for a close that starts now. */
     public CloseLimit closeLimit() {
         return link.closeLimit();
     }
@@ -147,7 +144,7 @@ public final class ClientSession implements SessionBranches.Owner {
         return events;
     }
 
-    /** Identifies the session's sends to brokers; random, so unlike any other session's. */
+    /** Identifies the session's sends to brokers. Random, and therefore unique. */
     public long producerId() {
         return producerId;
     }
@@ -164,18 +161,18 @@ public final class ClientSession implements SessionBranches.Owner {
     }
 
     /**
-     * Closes the session. Blocks until the broker has confirmed all acknowledgements, and rolled back what was not committed
-     * or acknowledged; whoever waits for something of the session waits no more. What the broker has not heard in time it
-     * hears later, as long as the connection is open.
+     * Closes the session. Blocks until the broker has confirmed all acknowledgements and rolled back uncommitted or
+     * unacknowledged work, and releases all calls that are blocked on the session. Requests that did not reach the
+     * broker in time are sent later, as long as the connection stays open.
      *
      * @param isConnectionClosing whether the connection is closed next
-     * @throws JMSException if acknowledgements were not confirmed in time, so that messages may come again
+     * @throws JMSException if acknowledgements were not confirmed in time, so that messages may be redelivered
      */
     public void close(CloseLimit limit, boolean isConnectionClosing) throws JMSException {
         monitor.lock();
         try {
             if (!monitor.hasFailed() && link.sharedBranches().involves(branches)) {
-                // What becomes of its work is for the transaction manager to say, by way of this session.
+                // The transaction manager still needs this session to complete its XA branches.
                 isCloseDue = true;
                 consumers().beginCloseAll();
                 return;
@@ -186,7 +183,7 @@ public final class ClientSession implements SessionBranches.Owner {
         end(limit, isConnectionClosing);
     }
 
-    /** It is being closed: who waits for the broker, and has no link for longer than a close waits for one, waits no more. */
+    /** During a close, fails the calls that wait for the broker if the outage has outlasted the close deadline. */
     public void endLostCalls() {
         monitor.lock();
         try {
@@ -216,7 +213,7 @@ public final class ClientSession implements SessionBranches.Owner {
         if (!isConfirmed) {
             throw JmsErrors.of(
                     ErrorCode.OUTCOME_UNKNOWN,
-                    "closed before all acknowledgements were confirmed: messages may come again");
+                    "closed before all acknowledgements were confirmed: messages may be redelivered");
         }
     }
 
@@ -231,7 +228,7 @@ public final class ClientSession implements SessionBranches.Owner {
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
-            // Without a link nobody has to wait for an answer that changes nothing.
+            // While disconnected there is no need to wait: the response would change nothing.
             SessionRequests.Request awaited = last;
             monitor.awaitAnswer(() -> awaited.isAnswered() || !context.phase().isOnLink(), limit, "sessionClose");
         }
@@ -240,7 +237,7 @@ public final class ClientSession implements SessionBranches.Owner {
         }
     }
 
-    /** Asks something that is not about the session. Blocks until it is answered. */
+    /** Sends a request that concerns the connection, not this session. Blocks until the response arrives. */
     SessionRequests.Request ask(IntFunction<Frame> frame, String what) throws JMSException {
         monitor.lock();
         try {
@@ -250,7 +247,7 @@ public final class ClientSession implements SessionBranches.Owner {
         }
     }
 
-    /** Its connection has failed for good, or is closed. Event loop. */
+    /** Called when the connection has failed permanently or is closed. Event loop. */
     void fail(Failure reason) {
         monitor.lock();
         try {
@@ -269,7 +266,7 @@ public final class ClientSession implements SessionBranches.Owner {
         }
     }
 
-    /** Whether it was closed and still has to do with a branch that has not ended. */
+    /** Whether the session's close is deferred until its XA branches complete. */
     boolean isCloseDue() {
         return isCloseDue && !isEnded;
     }
@@ -290,7 +287,7 @@ public final class ClientSession implements SessionBranches.Owner {
         monitor.lock();
         try {
             isToEnd = isCloseDue && !isEnded && !link.sharedBranches().involves(branches);
-            // What comes back comes before what has been sent ahead, so that goes back, too.
+            // Requeued messages must be delivered before prefetched ones, so those are returned too.
             boolean isIdle = !isToEnd && !isEnded && !branches.work().isActive() && transaction.isEmpty();
             if (isUndone && isIdle && consumers().hasConsumers()) {
                 transactions.recoverAll();

@@ -9,11 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Who a connection's user is, and the password that proves it. It is kept, since every socket needs a proof of its own; it is
- * never shown. Thread-safe.
+ * The user name and password of a connection. The password is kept because every link authenticates separately; it is
+ * never logged. Thread-safe.
  */
 public final class Credentials {
-    /** No user. */
     public static final Credentials ANONYMOUS = new Credentials("", new char[0]);
 
     private final String user;
@@ -28,11 +27,11 @@ public final class Credentials {
     }
 
     /**
-     * Those of a user.
+     * Creates the credentials of a user.
      *
-     * @param user null or empty for none
-     * @param password null for an empty one
-     * @throws jakarta.jms.JMSSecurityException if no user can have such a name
+     * @param user null or empty for an anonymous connection
+     * @param password null for an empty password
+     * @throws jakarta.jms.JMSSecurityException if the user name is too long
      */
     public static Credentials of(String user, String password) throws JMSException {
         if (user == null || user.isEmpty()) {
@@ -55,7 +54,7 @@ public final class Credentials {
         return user;
     }
 
-    /** Takes a while the first time, and no time when the same broker is connected to again. */
+    /** Derives the keys, which is slow, and caches them for reconnects to the same broker. */
     synchronized ScramKeys keys(byte[] salt, int iterations) {
         if (derived == null || iterations != derivedIterations || !Arrays.equals(salt, derivedSalt)) {
             derived = ScramKeys.derive(password, salt, iterations);

@@ -1,6 +1,8 @@
 package io.epona.jms.link;
 
-/** A message from the broker failed its checksum. The text is the same each time that this message does. */
+/**
+ * A message from the broker failed its checksum. The exception text is the same for each failure of the same message.
+ */
 final class DamagedMessageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,7 +4,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FrameListener;
 import org.agrona.DirectBuffer;
 
-/** For a socket that nobody waits for any more. */
+/** Ignores all events of a link whose connection attempt was abandoned. */
 final class DeafListener implements FrameListener {
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {}

@@ -12,12 +12,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The order in which the addresses of a URI are tried: each address of each host once a round. A round starts after the one
- * that was tried last, since that is the one that has just failed. Event loop only, except {@link #resolve}.
+ * The order in which the addresses of a URI are tried: each address of each host once per round. A round starts after
+ * the address that was tried last, since that one has just failed. Event loop only, except {@link #resolve}.
  */
 final class DialTargets {
     private final List<Host> hosts;
-    /** Those of the current host that have not been tried in this round. */
+    /** The current host's addresses that have not been tried in this round. */
     private final ArrayDeque<InetSocketAddress> addresses = new ArrayDeque<>();
 
     private int hostIndex = -1;
@@ -29,7 +29,7 @@ final class DialTargets {
         this.hosts = hosts;
     }
 
-    /** All addresses of a host, or one that is unresolved if its name is not known. Blocks; any thread. */
+    /** Returns all addresses of a host, or one unresolved address if the name is unknown. Blocks; any thread. */
     static List<InetSocketAddress> resolve(Host host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host.name()))

@@ -27,8 +27,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Tries the {@linkplain DialTargets addresses of a URI} in turn. An attempt lasts until its owner says that it succeeded or
- * failed. Event loop only.
+ * Tries the {@linkplain DialTargets addresses of a URI} in turn. An attempt lasts until the owner reports its success
+ * or failure. Event loop only.
  */
 final class Dialer {
     private final EponaUri uri;
@@ -39,26 +39,28 @@ final class Dialer {
     private final int timeoutMs;
     private final DialTargets targets;
     private final Set<String> reasons = new LinkedHashSet<>();
-    /** That of an attempt for which waiting may not help, if there was one in this round. */
+    /** The error code for this round: that of a rejection, which retrying may not fix, if there was one. */
     private ErrorCode code = ErrorCode.CONNECT_FAILED;
 
-    /** Whether a broker, or its certificate, has ruled out an attempt of this round. */
+    /** Whether an attempt of this round failed because of a rejection by the broker or of its certificate. */
     private boolean isRejected;
-    /** Whether a socket was ever accepted and then closed without a word, as by a load balancer that has picked a follower. */
+    /**
+     * Whether a socket was ever accepted and then closed silently, as by a load balancer that has picked a follower.
+     */
     private boolean wasDropped;
-    /** Numbers the attempts, so that what belongs to a former one is recognised; it changes when an attempt ends. */
+    /** Incremented when an attempt ends, so that callbacks of earlier attempts are ignored. */
     private int attempt;
 
     private String target = "";
     private SharedSockets.Place place;
-    /** Whether the attempt under way uses a socket that was there before. */
+    /** Whether the current attempt uses an existing shared socket. */
     private boolean isBeside;
 
     private ScheduledFuture<?> timer;
 
     /**
-     * @param onConnected makes the listener of a socket that is connected
-     * @param onRoundFailed hears which addresses were tried in vain, and why
+     * @param onConnected creates the listener for a connected link
+     * @param onRoundFailed receives the addresses that were tried, and why each failed
      */
     Dialer(
             EponaUri uri,
@@ -79,7 +81,7 @@ final class Dialer {
         next();
     }
 
-    /** What is connected already is the attempt under way; should it fail, a whole round follows. */
+    /** Treats the existing link as the current attempt; if it fails, a full round follows. */
     void allowRound() {
         reasons.clear();
         code = ErrorCode.CONNECT_FAILED;
@@ -92,12 +94,12 @@ final class Dialer {
         stop();
         int current = attempt;
         timer = loop.schedule(
-                () -> failed(current, unreachable("no answer within connectTimeoutMs=" + timeoutMs), false),
+                () -> failed(current, unreachable("no response within connectTimeoutMs=" + timeoutMs), false),
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Ends the attempt under way, whatever its outcome. */
+    /** Ends the current attempt, whatever its outcome. */
     void stop() {
         attempt++;
         if (timer != null) {
@@ -106,7 +108,7 @@ final class Dialer {
         }
     }
 
-    /** The attempt under way has failed: goes on with the next host, or ends the round. */
+    /** Fails the current attempt and continues with the next address, or ends the round. */
     void fail(Failure reason) {
         failed(attempt, reason, reason.equals(FrameReader.LOST));
     }
@@ -129,7 +131,7 @@ final class Dialer {
         if (failedAttempt == attempt) {
             stop();
             if (isBeside) {
-                // That socket may just have come to its end, which says nothing about the broker.
+                // The shared socket may just have closed, which says nothing about the broker.
                 startTimer();
                 dial(attempt);
             } else {
@@ -163,7 +165,7 @@ final class Dialer {
         } else {
             Host host = targets.host();
             target = host.name() + ":" + host.port();
-            // Looking a name up can block, which would stop all connections of the process.
+            // A DNS lookup can block, which would stall all connections of the process.
             CompletableFuture.supplyAsync(() -> DialTargets.resolve(host), Dialer::resolve)
                     .thenAcceptAsync(addresses -> onResolved(current, addresses), loop);
         }
@@ -181,7 +183,7 @@ final class Dialer {
             Transports.connectInVm(uri.vmName(), endpoint(current))
                     .addListener(future -> onOutcome(current, future.cause()));
         } catch (RejectedExecutionException e) {
-            failed(current, unreachable("the broker's event loop has ended"), false);
+            failed(current, unreachable("the broker's event loop has stopped"), false);
         }
     }
 
@@ -211,7 +213,7 @@ final class Dialer {
                     .addListener(future -> onOutcome(current, future.cause()));
         } else {
             SharedSockets.Place wanted = place;
-            // Files of certificates are read, which can block as well.
+            // Reading certificate files can block too.
             CompletableFuture.supplyAsync(() -> engine(wanted), Dialer::resolve)
                     .whenCompleteAsync((engine, failure) -> dialSecurely(current, engine, failure), loop);
         }
@@ -241,7 +243,6 @@ final class Dialer {
         }
     }
 
-    /** The link has ended. */
     void onEnded(FrameLink link) {
         sockets.remove(link);
     }
@@ -276,8 +277,8 @@ final class Dialer {
     }
 
     /**
-     * Looking up a name may take long, so it has a thread of its own: not one of the pool that all of a process share,
-     * whose threads the application may have waiting for this very connection.
+     * Runs a DNS lookup on a dedicated thread. The common pool will not do: the application may have all its threads
+     * waiting for this very connection.
      */
     private static void resolve(Runnable lookUp) {
         Thread thread = new Thread(lookUp, "epona-client-resolver");

@@ -17,17 +17,19 @@ import io.epona.protocol.wire.WelcomeDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** One socket of a connection: speaks the handshake, and hands what follows to the {@link Router}. Event loop only. */
+/**
+ * Reads the frames of one link: handles the handshake, and passes later frames to the {@link Router}. Event loop only.
+ */
 final class FrameReader implements FrameListener {
-    /** Hears how the socket fares. */
+    /** Receives the link's lifecycle events. */
     interface Owner {
         void onWelcome(FrameReader reader, WelcomeDecoder welcome);
 
-        /** Called once, last. */
+        /** Called once, after all other events. */
         void onEnded(FrameReader reader, Failure reason);
     }
 
-    /** Why a socket has ended if neither side gave a reason. */
+    /** The reason reported for a closed link if neither side gave one. */
     static final Failure LOST = new Failure(ErrorCode.CONNECT_FAILED, "connection closed by the network");
 
     /** The remedy for a wrong address. */
@@ -65,13 +67,13 @@ final class FrameReader implements FrameListener {
         return isWelcomed;
     }
 
-    /** Begins to prove who the user is; called before anything else. */
+    /** Starts authentication; must be called before anything else. */
     void authenticate(Authentication begun) {
         authentication = begun;
         writeNow(begun.begin());
     }
 
-    /** Writes a frame past the connection's writer, which has this link only while frames flow. */
+    /** Writes a frame directly, bypassing the connection's writer, which is attached only after the handshake. */
     void writeNow(Frame frame) {
         FrameBuffer frames = new FrameBuffer();
         MutableDirectBuffer buffer = frames.begin(frame.maxLength());
@@ -79,12 +81,12 @@ final class FrameReader implements FrameListener {
         frames.writeTo(link);
     }
 
-    /** Ends the socket, of which the owner hears. */
+    /** Closes the link; the owner is notified. */
     void close() {
         link.close();
     }
 
-    /** Says why to the broker and ends the socket. */
+    /** Sends the reason to the broker and closes the link. */
     void end(Failure failure) {
         reason = failure;
         writeNow(LinkFrames.disconnect(failure.code(), failure.text()));
@@ -110,7 +112,7 @@ final class FrameReader implements FrameListener {
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             onMalformed(
                     ErrorCode.MALFORMED_FRAME,
-                    "frame ends early: template=" + header.templateId() + " length=" + length);
+                    "truncated frame: template=" + header.templateId() + " length=" + length);
         }
     }
 
@@ -123,7 +125,7 @@ final class FrameReader implements FrameListener {
             case DisconnectDecoder.TEMPLATE_ID ->
                 onDisconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
             case HeartbeatDecoder.TEMPLATE_ID -> {
-                // That it came is all it says.
+                // A heartbeat has no content.
             }
             default -> {
                 if (authentication == null || isWelcomed || !dispatchProof(buffer, offset)) {
@@ -158,14 +160,14 @@ final class FrameReader implements FrameListener {
         if (!isWelcomed || !router.route(header, buffer, offset)) {
             onMalformed(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "frame makes no sense here: template=" + header.templateId() + " welcomed=" + isWelcomed);
+                    "unexpected frame: template=" + header.templateId() + " welcomed=" + isWelcomed);
         }
     }
 
     private void onDisconnect(DisconnectDecoder disconnect) {
         int code = disconnect.code();
         ErrorCode known = code == 0 ? ErrorCode.BROKER_CLOSING : ErrorCode.of(code);
-        reason = new Failure(known, "broker ended the connection: reason=" + disconnect.reason());
+        reason = new Failure(known, "broker closed the connection: reason=" + disconnect.reason());
         close();
     }
 

@@ -8,7 +8,10 @@ import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps a quiet socket alive, and ends one on which nothing comes any more. Event loop only, unless stated. */
+/**
+ * Sends heartbeats on an idle link, and closes a link on which the broker has gone silent. Event loop only, unless
+ * stated.
+ */
 final class Heartbeats {
     private static final int SILENCE_LIMIT = 3;
 
@@ -28,7 +31,7 @@ final class Heartbeats {
     void start(FrameReader reader, long intervalMs) {
         stop();
         link = reader.link();
-        // Twice per interval, so that no silence lasts much longer than one.
+        // Tick twice per interval, so that the link is never idle for much longer than one interval.
         long periodMs = Math.max(1, intervalMs / 2);
         ticks = loop.scheduleWithFixedDelay(
                 () -> tick(reader, TimeUnit.MILLISECONDS.toNanos(intervalMs)),
@@ -64,7 +67,7 @@ final class Heartbeats {
         if (silentNs > SILENCE_LIMIT * intervalNs) {
             stop();
             long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNs);
-            reader.end(new Failure(ErrorCode.PEER_SILENT, "nothing came from the broker: silentMs=" + silentMs));
+            reader.end(new Failure(ErrorCode.PEER_SILENT, "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
             reader.link().drop();
         } else if (nowNs - writer.lastFlushNs() >= intervalNs / 2) {
             writer.write(LinkFrames.heartbeat());

@@ -5,15 +5,15 @@ import io.epona.protocol.UriText;
 import java.util.UUID;
 
 /**
- * Who a connection is to a broker, over all sockets that it uses.
+ * Identifies a connection to the broker across reconnects.
  *
  * @param clientId the JMS client id, empty for none
- * @param name what administrators see of it
+ * @param name the connection name that administrators see
  */
 record Identity(UUID connectionId, String clientId, String name) {
     private static final String PRODUCT = "Epona client";
 
-    /** That of a new connection. */
+    /** Creates the identity of a new connection. */
     static Identity of(EponaUri uri) {
         String name = uri.text(UriText.CONNECTION_NAME);
         return new Identity(UUID.randomUUID(), "", name == null || name.isBlank() ? PRODUCT : name);

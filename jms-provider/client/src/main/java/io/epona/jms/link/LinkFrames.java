@@ -12,9 +12,9 @@ import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** The frames with which a client introduces itself, keeps a socket alive, and ends it. */
+/** Encodes the connection-level frames: authentication, handshake, heartbeat and disconnect. */
 final class LinkFrames {
-    /** No fixed part of a frame, with the lengths of its texts, is longer. */
+    /** Upper bound on the fixed part of a frame, including the length prefixes of its strings. */
     private static final int FIXED_LENGTH = 128;
 
     private static final int MAX_REASON_LENGTH = 1024;

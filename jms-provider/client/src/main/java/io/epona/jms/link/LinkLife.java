@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The life of a connection from its first socket to its last. Event loop only. */
+/** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
 final class LinkLife implements FrameReader.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(LinkLife.class);
-    /** A broker that ends the connection for one of these would do so again. */
+    /** Errors that are not retried, because the broker would close the connection again. */
     private static final Set<ErrorCode> FINAL = EnumSet.of(
             ErrorCode.MALFORMED_FRAME,
             ErrorCode.UNSUPPORTED_VERSION,
@@ -54,14 +54,14 @@ final class LinkLife implements FrameReader.Owner {
     private Identity identity;
     private volatile LinkState state = LinkState.NEW;
     private FrameReader reader;
-    /** Whoever waits for the first socket or the first welcome. */
+    /** Completed when the first connect or the first handshake ends. */
     private CompletableFuture<Void> waiting = new CompletableFuture<>();
 
-    /** The sessions that were not as before when last looked at, and those after them. */
+    /** The sessions still to check during a resume, starting with the first that had not resumed at the last check. */
     private final ArrayDeque<ClientSession> resuming = new ArrayDeque<>();
 
     private final Backoff firstPauses = new Backoff();
-    /** Until when a first connection may be tried again. */
+    /** The deadline for retrying the initial connect. */
     private long firstDeadlineNs;
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -92,17 +92,17 @@ final class LinkLife implements FrameReader.Owner {
         heartbeats = new Heartbeats(loop, writer);
     }
 
-    /** As the last welcome said; any thread. */
+    /** From the last handshake; any thread. */
     int protocolVersion() {
         return protocolVersion;
     }
 
-    /** Whether the broker may refuse sends for lack of a right, as the last welcome said; any thread. */
+    /** Whether the broker checks permissions on sends, according to the last handshake; any thread. */
     boolean checksSends() {
         return checksSends;
     }
 
-    /** Of the broker that gave the last welcome, 0 if there was none; any thread. */
+    /** The broker's run id from the last handshake, 0 before the first; any thread. */
     long brokerRunId() {
         return brokerRunId;
     }
@@ -120,7 +120,7 @@ final class LinkLife implements FrameReader.Owner {
 
     private void moveTo(LinkState next) {
         if (!state.permits(next)) {
-            throw new IllegalStateException("connection state may not change: from=" + state + " to=" + next);
+            throw new IllegalStateException("illegal connection state transition: from=" + state + " to=" + next);
         }
         state = next;
     }
@@ -141,7 +141,7 @@ final class LinkLife implements FrameReader.Owner {
         firstDeadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
     }
 
-    /** Greets the broker on the first socket, or on a new one if it did not last. */
+    /** Starts the handshake on the first link, or on a new one if that was lost. */
     void introduce(String clientId, CompletableFuture<Void> outcome) {
         waiting = outcome;
         if (state == LinkState.CLOSED) {
@@ -175,7 +175,7 @@ final class LinkLife implements FrameReader.Owner {
         return connected;
     }
 
-    /** A broker has taken the socket and knows the user, if there is one. */
+    /** The broker has accepted the link and authenticated the user, if there is one. */
     private void onReachable() {
         if (state == LinkState.LOST || isIntroducing) {
             greet();
@@ -202,7 +202,7 @@ final class LinkLife implements FrameReader.Owner {
         if (welcome.protocolVersion() < Protocol.MIN_VERSION || welcome.protocolVersion() > Protocol.VERSION) {
             from.end(new Failure(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "broker speaks another version of the protocol: version=" + welcome.protocolVersion() + " known="
+                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known="
                             + Protocol.MIN_VERSION + "-" + Protocol.VERSION));
             return;
         }
@@ -228,7 +228,7 @@ final class LinkLife implements FrameReader.Owner {
         }
     }
 
-    /** Ends the resume when all sessions are as before. */
+    /** Completes the resume once all sessions have resumed. */
     void checkResumed() {
         if (state != LinkState.LOST || reader == null || !reader.isWelcomed()) {
             return;
@@ -252,7 +252,7 @@ final class LinkLife implements FrameReader.Owner {
         return routes.session(session.number()) != session;
     }
 
-    /** A session to be opened, now or with the others on a resume. */
+    /** Registers a session, which is opened now or on the next resume. */
     void add(int number, ClientSession session) {
         routes.add(number, session);
         if (failure != null) {
@@ -274,7 +274,7 @@ final class LinkLife implements FrameReader.Owner {
             return;
         }
         if (!FINAL.contains(reason.code())) {
-            // A broker that stops tells one client after the other, so the next socket must not be the one that ends.
+            // A stopping broker disconnects its clients one by one, so the reconnect must not reuse this socket.
             from.link().closeToOthers();
         }
         boolean wasWelcomed = reader.isWelcomed();
@@ -291,7 +291,7 @@ final class LinkLife implements FrameReader.Owner {
             case LIVE -> onLost(reason);
             case LOST -> onLostAgain(wasWelcomed, reason);
             default -> {
-                // Ended by this side.
+                // This side closed the link.
             }
         }
     }
@@ -337,7 +337,7 @@ final class LinkLife implements FrameReader.Owner {
         if (state == LinkState.LOST) {
             resumption.onRoundFailed(reason.text());
         } else if (dialer.isWorthRetrying() && System.nanoTime() < firstDeadlineNs) {
-            // The nodes of a cluster may just be electing the one that serves.
+            // A cluster may be in the middle of a leader election.
             if (state == LinkState.GREETING) {
                 moveTo(LinkState.DIALING);
             }
@@ -357,7 +357,7 @@ final class LinkLife implements FrameReader.Owner {
         }
     }
 
-    /** A socket on which no welcome came in time. */
+    /** Closes a link whose handshake did not complete in time. */
     private void dropUnwelcomed() {
         if (reader != null) {
             FrameReader dropped = reader;
@@ -375,7 +375,7 @@ final class LinkLife implements FrameReader.Owner {
     private void fail(Failure reason) {
         failure = reason;
         moveTo(LinkState.FAILED);
-        LOG.warn("connection failed for good: code={} reason={}", reason.code().label(), reason.text());
+        LOG.warn("connection failed permanently: code={} reason={}", reason.code().label(), reason.text());
         resumption.stop();
         endReader();
         routes.sessions().forEach(session -> session.fail(reason));
@@ -387,9 +387,9 @@ final class LinkLife implements FrameReader.Owner {
     }
 
     /**
-     * Says goodbye.
+     * Sends the disconnect and closes the link.
      *
-     * @param whenClosed runs once the last socket is closed, or after a timeout
+     * @param whenClosed runs once the last link is closed, or after a timeout
      */
     void close(Runnable whenClosed) {
         moveTo(LinkState.CLOSED);
@@ -401,7 +401,7 @@ final class LinkLife implements FrameReader.Owner {
         if (reader == null) {
             closed.complete(null);
         } else {
-            // A broker that does not read must not keep this side from ending.
+            // A broker that does not read must not block the close.
             loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             endReader();
         }

@@ -1,20 +1,20 @@
 package io.epona.jms.link;
 
-/** Where a connection is in its life. */
+/** The lifecycle states of a connection. */
 enum LinkState {
-    /** Nothing is connected, and nothing was ever welcomed by a broker. */
+    /** Not connected, and no handshake has ever completed. */
     NEW,
     /** The first socket is being connected. */
     DIALING,
-    /** A socket is connected, but the application has not yet done what makes its client id final. */
+    /** A socket is connected, but the handshake waits until the client id is final. */
     IDLE,
-    /** A broker has been asked for the first welcome. */
+    /** The first handshake is in progress. */
     GREETING,
-    /** Frames flow. */
+    /** Connected, with all sessions open. */
     LIVE,
-    /** The socket was lost; hosts are tried, or the sessions are being opened again. */
+    /** The link was lost; the client is reconnecting or reopening its sessions. */
     LOST,
-    /** Given up; every call fails. */
+    /** Failed permanently; every call throws. */
     FAILED,
     /** Closed by the application. */
     CLOSED;

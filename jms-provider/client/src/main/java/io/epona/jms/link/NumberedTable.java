@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;
 
 /**
- * Things by their numbers, which are given one after the other. They are listed side by side: among thousands each is found at one
- * place in memory. Thread-safe.
+ * A map from sequential ids to objects, stored in pages so that a lookup among thousands touches little memory.
+ * Thread-safe.
  */
 final class NumberedTable<E> {
     private static final int PAGE_SHIFT = 6;
@@ -15,7 +15,7 @@ final class NumberedTable<E> {
 
     private final Map<Integer, AtomicReferenceArray<E>> pages = new ConcurrentHashMap<>();
 
-    /** Null if there is none. */
+    /** Returns null if the id is unknown. */
     E get(int number) {
         AtomicReferenceArray<E> page = pages.get(number >> PAGE_SHIFT);
         return page == null ? null : page.get(number & PAGE_LENGTH - 1);
@@ -26,7 +26,7 @@ final class NumberedTable<E> {
                 .set(number & PAGE_LENGTH - 1, element);
     }
 
-    /** Nothing if there is none. */
+    /** Does nothing if the id is unknown. */
     synchronized void remove(int number) {
         E removed = get(number);
         removeIf(number >> PAGE_SHIFT, element -> element == removed);
@@ -36,7 +36,7 @@ final class NumberedTable<E> {
         pages.keySet().forEach(page -> removeIf(page, isRemoved));
     }
 
-    /** A page without anything goes. */
+    /** Also removes the page if it becomes empty. */
     private void removeIf(int pageNumber, Predicate<E> isRemoved) {
         AtomicReferenceArray<E> page = pages.get(pageNumber);
         boolean isEmpty = true;
@@ -52,7 +52,7 @@ final class NumberedTable<E> {
         }
     }
 
-    /** How much is kept for what is there, in pages. */
+    /** The number of allocated pages. */
     int pageCount() {
         return pages.size();
     }

@@ -9,14 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the JDK remembers of records: the class whose {@code equals}, {@code hashCode} or {@code toString} it has made last,
- * and so the class loader of an application that was taken down (JDK-8078641; later versions still do until memory is short).
+ * Works around a class loader leak. The JDK retains the last record class for which it generated {@code equals}, {@code
+ * hashCode} or {@code toString}, and with it the loader of an undeployed application (JDK-8078641; later versions
+ * retain it until memory is low).
  */
 final class RecordTraces {
     private static final Logger LOG = LoggerFactory.getLogger(RecordTraces.class);
     private static final List<String> METHODS = List.of("equals", "hashCode", "toString");
 
-    /** Has it remember a class of its own instead. */
+    /** Makes the JDK retain one of its own classes instead. */
     void clear() {
         boolean isForEver = RecordTraces.class.getClassLoader() == ClassLoader.getSystemClassLoader();
         if (isForEver) {
@@ -29,7 +30,7 @@ final class RecordTraces {
                 ObjectMethods.bootstrap(lookup, method, MethodHandle.class, Thread.class, "name", getter);
             }
         } catch (Throwable e) {
-            LOG.debug("the JDK may remember records, and with them a class loader", e);
+            LOG.debug("the JDK may retain a record class, and with it a class loader", e);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * A row of a report: its values by the names of the columns, in their order. All rows share the names, since there may be very
+ * A report row: values by column name, in column order. All rows share one array of names, since there may be very
  * many. Immutable.
  */
 final class ReportRow extends AbstractMap<String, Object> {

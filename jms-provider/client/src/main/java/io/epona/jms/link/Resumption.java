@@ -8,11 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * When a lost connection is dialled again: at once, then round after round with a growing pause, until the deadline counted
- * from the loss. Event loop only.
+ * Schedules reconnect attempts: the first at once, then rounds with growing backoff, until the resume timeout, which
+ * counts from the loss of the connection. Event loop only.
  */
 final class Resumption {
-    /** So long the nodes of a cluster may take to find who goes on; a client that just rests then makes the pause longer. */
+    /**
+     * How long a leader election may take. Retries stay frequent during this time, since backing off would prolong the
+     * failover.
+     */
     private static final long ELECTION_MS = 5_000;
 
     private static final long QUICK_MS = 50;
@@ -28,7 +31,7 @@ final class Resumption {
     private ScheduledFuture<?> nextRound;
     private ScheduledFuture<?> deadline;
 
-    /** @param onGivenUp hears why, once the deadline has passed */
+    /** @param onGivenUp receives the last failure reason once the deadline has passed */
     Resumption(EponaUri uri, EventLoop loop, Dialer dialer, Consumer<String> onGivenUp) {
         this.loop = loop;
         this.dialer = dialer;
@@ -50,7 +53,7 @@ final class Resumption {
         }
     }
 
-    /** A round of attempts was in vain. */
+    /** Every address of a round has failed. */
     void onRoundFailed(String reasons) {
         lastReason = reasons;
         scheduleRound();
@@ -66,7 +69,7 @@ final class Resumption {
     }
 
     private void startNextRound() {
-        // Within the JVM a round may fail before this call returns, and is followed by another one all the same.
+        // An in-VM round may fail before the call below returns, and must still be able to schedule the next one.
         nextRound = null;
         dialer.startRound();
     }
@@ -83,14 +86,14 @@ final class Resumption {
         onGivenUp.accept(lastReason);
     }
 
-    /** A broker has welcomed the connection: as long as that lasts, there is no deadline. */
+    /** The handshake has succeeded: the deadline is suspended while the link lasts. */
     void onWelcomed() {
         if (deadline != null) {
             deadline.cancel(false);
         }
     }
 
-    /** Everything is as before. */
+    /** All sessions have resumed. */
     void onLive() {
         isLost = false;
         backoff.reset();

@@ -28,7 +28,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 
-/** Hands the frames of sessions and consumers to whom they are for. Event loop only. */
+/** Decodes incoming frames and dispatches them to their session or consumer. Event loop only. */
 final class Router {
     private final Routes routes;
     private final Runnable afterAnswer;
@@ -39,17 +39,17 @@ final class Router {
     private final ProducerCreditDecoder credit = new ProducerCreditDecoder();
     private final AcknowledgeConfirmedDecoder acknowledgeConfirmed = new AcknowledgeConfirmedDecoder();
 
-    /** @param afterAnswer runs after what may have been the last answer that a resume was waiting for */
+    /** @param afterAnswer runs after each response that may be the last one that a resume waits for */
     Router(Routes routes, Runnable afterAnswer) {
         this.routes = routes;
         this.afterAnswer = afterAnswer;
     }
 
-    /** Returns false if this is no frame that a broker sends. */
+    /** Returns false if the frame is not of a type that a broker sends. */
     boolean route(MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
         int template = header.templateId();
         if (template != DeliveryDecoder.TEMPLATE_ID && template != SendConfirmedDecoder.TEMPLATE_ID) {
-            // What it says may concern consumers with deliveries that came before it.
+            // The frame may concern consumers with batched deliveries, which must be processed first.
             arrivals.handOver();
         }
         switch (template) {
@@ -116,7 +116,7 @@ final class Router {
         }
     }
 
-    /** All is read that has come. */
+    /** Called when all available frames have been read. */
     void endFrames() {
         arrivals.handOver();
     }

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Whom a frame that comes in is for. Thread-safe. */
+/** Maps the session, consumer and request numbers of incoming frames to their objects. Thread-safe. */
 final class Routes {
     private final Map<Integer, ClientSession> sessions = new ConcurrentHashMap<>();
     private final NumberedTable<ClientConsumer> consumers = new NumberedTable<>();
-    /** Which session has made a request. */
+    /** Session numbers by request number. */
     private final Map<Integer, Integer> requests = new ConcurrentHashMap<>();
 
     private final AtomicInteger lastSession = new AtomicInteger();
@@ -64,7 +64,7 @@ final class Routes {
         return consumers.get((int) number);
     }
 
-    /** The session that has made a request, which is answered now; null if it is closed. */
+    /** Removes an answered request and returns its session; null if the session is closed. */
     ClientSession takeRequest(long request) {
         Integer session = requests.remove((int) request);
         return session == null ? null : sessions.get(session);

@@ -12,9 +12,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 
-/** What happens to a session from outside. Event loop; takes the session's lock. */
+/** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
 final class SessionEvents {
-    /** This part of the time that a request may take is left for the answer. */
+    /** One part in this many of the request timeout is reserved for the response. */
     private static final int ANSWER_PART = 8;
 
     private final SessionContext context;
@@ -41,7 +41,7 @@ final class SessionEvents {
         this.opening = opening;
     }
 
-    /** How long the broker may let a message wait for its destination: it has to answer before the client gives up. */
+    /** How long the broker may hold a send under backpressure: it must respond before the client times out. */
     private static int patienceMs(EponaUri uri) {
         int sendMs = uri.option(UriOption.SEND_TIMEOUT_MS);
         int requestMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
@@ -52,7 +52,7 @@ final class SessionEvents {
         return sendMs == 0 ? answeredMs : Math.min(sendMs, answeredMs);
     }
 
-    /** There is a link: open on it. */
+    /** Opens the session on a new link. */
     void onLink(boolean isSameRun) {
         locked(() -> opening.reopen(openFrame, isSameRun));
     }
@@ -61,12 +61,15 @@ final class SessionEvents {
         locked(opening::onLost);
     }
 
-    /** Nothing will come any more. */
+    /** The connection has failed permanently or is closed. */
     void onFailure(Failure failure) {
         locked(() -> monitor.fail(failure));
     }
 
-    /** Whether everything that a lost link left open is sent again, so that the session needs no more of the resume. */
+    /**
+     * Whether the session has resent everything that was pending on the lost link, so that the resume need not wait for
+     * it.
+     */
     boolean isResumed() {
         monitor.lock();
         try {
@@ -82,7 +85,7 @@ final class SessionEvents {
             sends.setCredit(opened.creditBytes());
             for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
                 ErrorCode code = ErrorCode.of(rejected.code());
-                String text = "broker refused the send before the connection was lost: sequence=" + rejected.sequence();
+                String text = "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
                 sends.log().reject(rejected.sequence(), new Failure(code, text));
             }
             sends.log().confirmTo(lastSequence);
@@ -123,7 +126,7 @@ final class SessionEvents {
         });
     }
 
-    /** Who waits for an outcome may be a call or, for completion listeners, the session's thread. */
+    /** An outcome may be awaited by a blocked call or, for completion listeners, by the session's listener thread. */
     private void signal() {
         monitor.signalAnswer();
         monitor.signalArrival();

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Opens a session on a link, first or again: states what it holds, learns what the broker knows, and sends what is missing.
- * Guarded by the session's lock.
+ * Opens or reopens a session on a link: reports its unacknowledged deliveries, learns which sends the broker has, and
+ * resends the rest. Guarded by the session lock.
  */
 final class SessionOpening {
     private final SessionContext context;
@@ -45,7 +45,6 @@ final class SessionOpening {
         consumers.onEachAnswer(this::proceed);
     }
 
-    /** The link is gone. */
     void onLost() {
         context.phase().moveTo(Phase.UNLINKED);
         sends.onLost();
@@ -55,9 +54,9 @@ final class SessionOpening {
     }
 
     /**
-     * Writes the first frames.
+     * Writes the frames that open the session and its consumers.
      *
-     * @param isSameRun whether the broker is still the one that delivered what the session holds
+     * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
      */
     void reopen(Frame openSession, boolean isSameRun) {
         context.phase().moveTo(Phase.OPENING);
@@ -68,7 +67,7 @@ final class SessionOpening {
         acknowledgements.reopen();
     }
 
-    /** The outcomes that the broker knows have been applied to the log, and the credit has been set. */
+    /** Called after the broker's outcomes have been applied to the send log and the credit has been set. */
     void onSessionAnswered() {
         isSessionAnswered = true;
         proceed();
@@ -76,7 +75,7 @@ final class SessionOpening {
 
     private void proceed() {
         if (context.phase().is(Phase.OPENING) && isSessionAnswered && consumers.isAnswered()) {
-            // Nothing is committed again before it is known whether all that it consumed is still ours.
+            // A commit is resent only once it is known that the session still owns all the deliveries in it.
             List<RefusedDelivery> refused = new ArrayList<>(consumers.takeRefused());
             refused.removeIf(branches::onRefused);
             transaction.onRefused(refused);
@@ -91,7 +90,7 @@ final class SessionOpening {
         }
     }
 
-    /** Goes on where the credit had run out. */
+    /** Continues the replay from where the credit ran out. */
     void replay() {
         if (context.phase().is(Phase.REPLAYING) && sends.replay() && branches.replay()) {
             context.phase().moveTo(Phase.LINKED);

@@ -12,8 +12,8 @@ import io.epona.jms.session.SessionMonitor;
 import jakarta.jms.JMSException;
 
 /**
- * The send path of a session: waits for credit, then sends the message in an XA branch, in the local transaction, or on its own.
- * Any thread; blocking methods take the session lock and wait through a reconnect.
+ * The send path of a session: waits for credit, then sends the message in an XA branch, in the local transaction, or on
+ * its own. Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class SessionSender {
     private final SessionContext context;
@@ -45,10 +45,10 @@ public final class SessionSender {
     }
 
     /**
-     * Sends an encoded message. Blocks while there is no credit and, unless a listener is to hear the outcome, no link.
+     * Sends an encoded message. Blocks while there is no credit and, unless a completion listener receives the outcome,
+     * while disconnected.
      *
      * @param isAwaited whether the caller waits for the outcome next, if there is one
-     * @param destination where it goes
      * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
      */
     public long send(Bytes message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
@@ -62,14 +62,14 @@ public final class SessionSender {
             if (!sends.hasRoom()) {
                 sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
             }
-            // After a wait: the broker drops a connection that sends on a closed session.
+            // Check again after the wait: the broker drops a connection that sends on a closed session.
             session.checkNotEnded();
             branches.checkNotStranded();
             if (branchWork.isActive()) {
                 branchWork.send(message);
                 return 0;
             } else if (isTransacted) {
-                // What cannot take effect need not be sent; the commit says so.
+                // A rollback-only transaction need not send anything; its commit reports the failure.
                 if (!transactions.isRollbackOnly()) {
                     sends.sendTransacted(message);
                 }
@@ -86,7 +86,7 @@ public final class SessionSender {
         }
     }
 
-    /** Blocks until the message with this sequence is safe with the broker; throws if it was refused. */
+    /** Blocks until the broker has confirmed the send with this sequence; throws if it was rejected. */
     public void awaitSent(long sequence, String destination) throws JMSException {
         monitor.lock();
         try {
@@ -105,7 +105,7 @@ public final class SessionSender {
         return sends.log().isSettled(sequence);
     }
 
-    /** Why this sequence was refused, null if it was not; to be asked once. Lock held. */
+    /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
     public JMSException takeRejection(long sequence) {
         assert monitor.isHeld();
         Failure rejection = sends.log().takeRejection(sequence);

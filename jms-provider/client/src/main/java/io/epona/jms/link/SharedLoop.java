@@ -5,14 +5,16 @@ import io.epona.protocol.transport.Transports;
 
 /** The event loop that the connections of a {@link ClientRuntime} share; it lives as long as one of them does. Thread-safe. */
 final class SharedLoop {
-    /** Made at once: a server may have closed the class loader when the last connection ends. */
+    /**
+     * Created eagerly: an application server may have closed the class loader by the time the last connection closes.
+     */
     private final RecordTraces traces = new RecordTraces();
 
     private ClientLoop loop;
     private SharedSockets sockets;
     private int userCount;
 
-    /** What a connection has in common with the others. */
+    /** The shared resources that a connection uses until it releases them. */
     record Lease(ClientLoop loop, SharedSockets sockets) {}
 
     synchronized Lease acquire() {
@@ -24,14 +26,12 @@ final class SharedLoop {
     }
 
     /**
-     * To be called once for each acquire, when nothing is connected any more. The last one blocks until the loop's thread is
-     * gone, so that a server which takes an application down finds nothing left of it. Another application may connect
-     * meanwhile:
-     *
+     * Call once per acquire, after disconnecting. The last call blocks until the loop's thread has terminated, so that
+     * undeploying an application leaks nothing. Another application may connect meanwhile:
      * <ol>
-     *   <li>The last connection ends: the loop is taken out, under the lock.
-     *   <li>A new connection finds none, and begins with a loop of its own.
-     *   <li>The former loop ends, outside of the lock, and holds up nobody but who closed.
+     * <li>The last connection closes and detaches the loop, under the lock.
+     * <li>A new connection finds no loop and starts its own.
+     * <li>The old loop stops outside the lock, which blocks only the closing thread.
      * </ol>
      */
     void release() {
@@ -42,7 +42,7 @@ final class SharedLoop {
         }
     }
 
-    /** Returns the loop if nobody uses it any more. */
+    /** Returns the loop if this was its last user, else null. */
     private synchronized ClientLoop removeUser() {
         if (--userCount > 0) {
             return null;

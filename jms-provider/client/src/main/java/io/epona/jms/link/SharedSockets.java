@@ -11,34 +11,33 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The links of this process by where they lead, so that a further connection can use one of their sockets: what many
- * connections have to say then leaves in one write, and comes in one read. Event loop only.
+ * The open links by endpoint, so that a new connection can share one of their sockets. The frames of many connections
+ * then take one write and one read. Event loop only.
  */
 final class SharedSockets {
     private final Map<Place, Deque<FrameLink>> links = new HashMap<>();
 
     /**
-     * Where sockets lead that can stand for one another.
+     * An endpoint; sockets with equal endpoints are interchangeable.
      *
-     * @param tls what a socket with TLS has proven, and to whom; null without it
-     * @param host whose name the certificate was checked for; null without TLS
+     * @param tls the key and trust material; null without TLS
+     * @param host the name that the certificate was verified against; null without TLS
      */
     record Place(InetSocketAddress address, ClientTls tls, String host) {}
 
-    /** A broker that knows how to share a socket has welcomed the link. */
+    /** Registers a link whose handshake has completed with a broker that supports socket sharing. */
     void add(Place place, FrameLink link) {
         links.computeIfAbsent(place, unused -> new ArrayDeque<>()).push(link);
     }
 
-    /** The link has ended. */
     void remove(FrameLink link) {
         links.values().removeIf(ofPlace -> ofPlace.remove(link) && ofPlace.isEmpty());
     }
 
     /**
-     * Opens a link over the socket that was welcomed last.
+     * Opens a link on the most recently registered socket.
      *
-     * @param limit of links on a socket
+     * @param limit the maximum number of links per socket
      * @return false if a new socket is needed
      */
     boolean open(Place place, int limit, Function<FrameLink, FrameListener> listeners) {

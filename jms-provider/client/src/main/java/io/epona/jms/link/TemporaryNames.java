@@ -15,15 +15,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The temporary destinations of a connection. They outlive the sessions of the application, so a session of its own asks the
- * broker for them. Any thread; methods that block say so, and wait out an outage.
+ * Creates, deletes and tracks the temporary destinations of a connection. They outlive the application's sessions, so
+ * an internal session sends the requests. Any thread; blocking methods are marked, and wait through an outage.
  */
 public final class TemporaryNames {
-    /** Nobody waits for the answer: whatever uses one that was refused is refused, too. */
+    /** The response is not awaited: if the destination is rejected, so is every later use of it. */
     private static final int NO_REQUEST = 0;
 
     private final Opener opener;
-    /** In all names: not the connection's id, which is nobody else's business. */
+    /** The prefix of all names. It is not the connection id, which other clients must not learn. */
     private final String prefix = Protocol.TEMPORARY_PREFIX + UUID.randomUUID() + ".";
 
     private final AtomicLong lastNumber = new AtomicLong();
@@ -31,7 +31,7 @@ public final class TemporaryNames {
     private final ReentrantLock opening = new ReentrantLock();
     private ClientSession session;
 
-    /** Opens the session that asks. */
+    /** Opens the internal session. */
     interface Opener {
         ClientSession open() throws JMSException;
     }
@@ -43,7 +43,7 @@ public final class TemporaryNames {
     private record Name(DestinationKind kind, String text) {}
 
     /**
-     * Has the broker make a temporary destination; its name is no other's. Blocks.
+     * Creates a temporary destination and returns its unique name. Blocks.
      *
      * @throws jakarta.jms.ResourceAllocationException if the connection has too many
      */
@@ -66,7 +66,7 @@ public final class TemporaryNames {
         }
     }
 
-    /** Has the broker delete one; nothing if that was done before. Blocks. */
+    /** Deletes a temporary destination, unless it is already deleted. Blocks. */
     public void delete(DestinationKind kind, String text) throws JMSException {
         Name name = new Name(kind, text);
         if (!names.contains(name)) {
@@ -83,7 +83,7 @@ public final class TemporaryNames {
         names.remove(name);
     }
 
-    /** Whether it was created and not deleted. */
+    /** Whether the destination was created and has not been deleted. */
     public boolean contains(DestinationKind kind, String text) {
         return names.contains(new Name(kind, text));
     }
@@ -100,7 +100,7 @@ public final class TemporaryNames {
         }
     }
 
-    /** A broker that may not know them is to have them again, before anything that needs them. Event loop. */
+    /** Recreates all destinations after a reconnect, before any frame that uses them. Event loop. */
     void reopen(FrameWriter writer) {
         for (Name name : names) {
             writer.write(Frames.createTemporary(NO_REQUEST, name.kind(), name.text()));

@@ -12,17 +12,17 @@ import java.nio.ByteBuffer;
 import javax.transaction.xa.XAException;
 
 /**
- * Learns after which time the broker rolls back a branch that was started without a time-out. It says so of branches only, so
- * one is started for that, in a session of its own, and ended.
+ * Finds out the broker's default XA transaction timeout. The broker reports timeouts only per branch, so this starts a
+ * branch in a dedicated session, lists it and rolls it back.
  */
 final class TimeoutInquiry {
-    /** "EPTI": no transaction manager has it. */
+    /** "EPTI", which no transaction manager uses. */
     private static final int FORMAT_ID = 0x45505449;
 
     private final ClientSession session;
     private final BranchXid xid;
 
-    /** @param session does nothing else */
+    /** @param session used for nothing else */
     TimeoutInquiry(ClientSession session) {
         this.session = session;
         byte[] globalId =
@@ -30,7 +30,7 @@ final class TimeoutInquiry {
         xid = BranchXid.of(FORMAT_ID, globalId, new byte[0]);
     }
 
-    /** Blocks; returns milliseconds, 0 if the broker tells that to administrators alone. */
+    /** Blocks. Returns milliseconds, or 0 if only administrators may list branches. */
     long ask() throws JMSException, XAException {
         SessionBranches branches = session.branches();
         branches.start(xid, BranchStart.BEGIN, 0, false);

@@ -15,8 +15,8 @@ import jakarta.jms.JMSException;
 import java.util.function.Function;
 
 /**
- * Commits, rolls back and recovers a session. Explicit acknowledgements are here too, because they are sent as commits. Any thread;
- * blocking methods take the session lock and wait through a reconnect.
+ * Commits, rolls back and recovers a session. Explicit acknowledgements are here too, because they are sent as commits.
+ * Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class TransactionControl {
     private final SessionContext context;
@@ -63,21 +63,21 @@ public final class TransactionControl {
     }
 
     /**
-     * Blocks until the transaction is durable. Interrupted or out of time, the next call on the session learns the outcome
-     * first.
+     * Blocks until the commit is durable. After an interrupt or a timeout, the next call on the session first waits for
+     * the outcome.
      *
-     * @throws jakarta.jms.TransactionRolledBackException if it took no effect
+     * @throws jakarta.jms.TransactionRolledBackException if the transaction was rolled back
      */
     public void commit() throws JMSException {
         commit("commit", Transaction::rolledBack);
     }
 
     /**
-     * Acknowledges all that a session without transactions has shown, in the way of a commit: so it takes effect as a whole,
-     * and a lost connection leaves no doubt whether it did. Blocks until that is durable.
+     * Acknowledges everything that a non-transacted session has delivered. It is sent as a commit, so it is atomic and
+     * its outcome is known even after a reconnect. Blocks until it is durable.
      *
-     * @throws JMSException if some of it went to others while the connection was lost; then nothing is acknowledged, and
-     *     what is still there comes again
+     * @throws JMSException if a message went to another consumer while the connection was lost; then nothing is
+     *     acknowledged, and the remaining messages are redelivered
      */
     public void acknowledge() throws JMSException {
         commit("acknowledge", reason -> Transaction.taken());
@@ -116,9 +116,9 @@ public final class TransactionControl {
     }
 
     /**
-     * Acknowledges one delivery alone, likewise; nothing if it was acknowledged or given back.
+     * Acknowledges a single delivery, also as a commit. Does nothing if it was already acknowledged or requeued.
      *
-     * @throws JMSException if it went to others while the connection was lost
+     * @throws JMSException if the message went to another consumer while the connection was lost
      */
     public void acknowledgeOnly(ClientConsumer consumer, Delivery delivery) throws JMSException {
         monitor.lock();
@@ -139,7 +139,7 @@ public final class TransactionControl {
         }
     }
 
-    /** Blocks until the broker has back what was not acknowledged, and has dropped the transaction. */
+    /** Blocks until the broker has requeued the unacknowledged messages and rolled back the transaction. */
     public void recover() throws JMSException {
         monitor.lock();
         try {
@@ -152,7 +152,10 @@ public final class TransactionControl {
         }
     }
 
-    /** Blocks until the broker has back what was sent ahead, too: what somebody else gave back comes before that. */
+    /**
+     * Blocks until the broker has requeued the prefetched messages too, so that they do not overtake messages that
+     * another session has requeued.
+     */
     public void returnAhead() throws JMSException {
         monitor.lock();
         try {

@@ -2,5 +2,5 @@ package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri;
 
-/** Where to connect, and as whom. */
+/** The URI and credentials with which to connect. */
 public record Way(EponaUri uri, Credentials credentials) {}

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the application for a session, one listener after the other, on one of {@link ListenerThreads} as long as there is
- * something to call. Guarded by the session's monitor.
+ * Invokes a session's listeners one at a time, borrowing one of the {@link ListenerThreads} for as long as there is
+ * work. Guarded by the session's monitor.
  */
 final class Caller {
     private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
@@ -16,32 +16,32 @@ final class Caller {
     private final ListenerThreads threads;
     private final Supplier<SessionWork> next;
     private final Runnable turn = this::run;
-    /** That of the application which made the session. */
+    /** The class loader of the application that created the session. */
     private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
 
-    /** Whether a thread is there or is to come. */
+    /** Whether a thread is running or has been requested. */
     private boolean isCalled;
 
-    /** Null as long as no thread is there. */
+    /** Null while no thread is running. */
     private Visit visit;
 
     /**
-     * A thread that is there, and what it calls. In an object that lives for long, each work would be one for the garbage
-     * collector, too.
+     * The running thread and its current invocation. A short-lived object, because storing each invocation in a
+     * long-lived one would cause work for the garbage collector.
      */
     private static final class Visit {
         private final Thread thread = Thread.currentThread();
         private SessionWork current;
     }
 
-    /** @param next gives what is to be called, with the lock held; null if there is nothing now */
+    /** @param next supplies the next invocation, with the lock held; null if there is none now */
     Caller(SessionMonitor monitor, ListenerThreads threads, Supplier<SessionWork> next) {
         this.monitor = monitor;
         this.threads = threads;
         this.next = next;
     }
 
-    /** Has a thread come if none is there. Lock held. */
+    /** Requests a thread unless one is already scheduled. Lock held. */
     void call() {
         assert monitor.isHeld();
         if (!isCalled) {
@@ -50,18 +50,18 @@ final class Caller {
         }
     }
 
-    /** The listener that runs now; null if there is none. Lock held. */
+    /** The running invocation; null if there is none. Lock held. */
     SessionWork current() {
         assert monitor.isHeld();
         return visit == null ? null : visit.current;
     }
 
-    /** The thread of the listener that runs now; null if there is none. Lock held. */
+    /** The thread of the running listener; null if there is none. Lock held. */
     Thread thread() {
         return current() == null ? null : visit.thread;
     }
 
-    /** Whether a listener that runs now calls this. */
+    /** Whether the calling thread is the running listener. */
     boolean isOwn() {
         Visit present = visit;
         return present != null && present.thread == Thread.currentThread();
@@ -90,10 +90,11 @@ final class Caller {
         try {
             work.run();
         } catch (Throwable e) {
-            // Whatever a listener throws, the messages of the others go on.
+            // A failing listener must not stop delivery to the others.
             LOG.warn("listener failed: message={}", work, e);
         } finally {
-            // If the application interrupted a thread that is not its own, that is not to meet the next listener.
+            // Clear an interrupt that the application left on this shared thread, so that the next listener does not
+            // see it.
             Thread.interrupted();
             monitor.lock();
             work.finish();

@@ -7,7 +7,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 
 /**
- * A send whose outcome a listener is to hear.
+ * An asynchronous send whose outcome is to be reported to a completion listener.
  *
  * @param sequence 0 if the send needs no confirmation
  */
@@ -18,7 +18,7 @@ public record Completion(
         return sequence == 0 || sender.isSettled(sequence);
     }
 
-    /** What the session's thread does once it is ready. Lock held. */
+    /** The listener invocation for a send whose outcome is known. Lock held. */
     SessionWork work() {
         return outcome(sender.takeRejection(sequence));
     }

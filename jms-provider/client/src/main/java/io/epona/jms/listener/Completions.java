@@ -9,17 +9,18 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 
 /**
- * Tells completion listeners how the sends of a session went: one after the other, in the order of sending, whatever a
- * message listener of the session does meanwhile, for it may wait for that. Guarded by the session's monitor.
+ * Reports the outcomes of a session's asynchronous sends to their completion listeners, one at a time and in send
+ * order. It runs independently of the session's message listeners, which may be waiting for a completion. Guarded by
+ * the session's monitor.
  */
 public final class Completions {
     private final SessionMonitor monitor;
     private final Caller caller;
     private final FreshQueue<Completion> untold = new FreshQueue<>();
     private long addedCount;
-    /** So many of all are told at once, be their outcome known or not. */
+    /** The first so many sends are reported at once, even if their outcome is unknown. */
     private long givenUpCount;
-    /** Of the listener that runs now, if one does; used by its thread only. */
+    /** The producer of the running listener's send; used only by that listener's thread. */
     private MessageProducer currentProducer;
 
     public Completions(SessionMonitor monitor, ListenerThreads threads) {
@@ -38,7 +39,7 @@ public final class Completions {
         }
     }
 
-    /** Has a thread come if a listener can be told. Lock held. */
+    /** Requests a thread if an outcome can be reported. Lock held. */
     public void callThread() {
         assert monitor.isHeld();
         Completion first = untold.peek();
@@ -63,7 +64,7 @@ public final class Completions {
     }
 
     private JMSException unknown() {
-        String text = "outcome of the send is not known: ";
+        String text = "outcome of the send is unknown: ";
         try {
             monitor.checkAlive();
             return JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, text + "closed before it was confirmed");
@@ -72,7 +73,7 @@ public final class Completions {
         }
     }
 
-    /** That of the listener that runs now; null if there is none. Takes the lock. */
+    /** The thread of the running listener; null if there is none. Takes the lock. */
     public Thread thread() {
         monitor.lock();
         try {
@@ -82,17 +83,17 @@ public final class Completions {
         }
     }
 
-    /** Whether a completion listener calls this. */
+    /** Whether the caller is a completion listener of this session. */
     public boolean isOwn() {
         return caller.isOwn();
     }
 
-    /** Whether the completion listener of one of this producer's sends calls this. */
+    /** Whether the caller is the completion listener of one of this producer's sends. */
     public boolean isListenerOf(MessageProducer producer) {
         return isOwn() && currentProducer == producer;
     }
 
-    /** @throws jakarta.jms.IllegalStateException if a completion listener calls, which would wait for itself */
+    /** @throws jakarta.jms.IllegalStateException if called from a completion listener, which would wait for itself */
     public void refuseInListener(String method) throws JMSException {
         if (isOwn()) {
             throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "not allowed in a completion listener: method=" + method);
@@ -119,7 +120,10 @@ public final class Completions {
         }
     }
 
-    /** As {@link #await}, for a close: who has not heard an outcome in time hears that it is not known. */
+    /**
+     * Like {@link #await}, for a close: sends that are unconfirmed at the deadline are reported with an unknown
+     * outcome.
+     */
     public void end(CloseLimit limit) {
         monitor.lock();
         try {
@@ -158,7 +162,7 @@ public final class Completions {
         }
     }
 
-    /** Nobody waits for an outcome any more, of sends to come neither. */
+    /** Stops waiting for confirmations, for current and future sends. */
     public void giveUpAll() {
         monitor.lock();
         try {

@@ -8,15 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the exception listener of a connection what has failed, one failure after the other, on a thread that lives while
- * there is something to tell. Any thread reports; nobody waits.
+ * Reports failures to a connection's exception listener, one at a time, on a thread that lives only while there are
+ * failures to report. Any thread; never blocks.
  */
 public final class FailureReports {
     private static final Logger LOG = LoggerFactory.getLogger(FailureReports.class);
-    /** What a listener that does not return has not heard yet; later failures are logged only. */
+    /** The most failures queued for a listener that does not return; further ones are only logged. */
     private static final int LIMIT = 1000;
 
-    /** That of the application which made the connection. */
+    /** The class loader of the application that created the connection. */
     private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -39,7 +39,7 @@ public final class FailureReports {
         lock.lock();
         try {
             if (unheard.size() >= LIMIT) {
-                LOG.warn("exception listener is behind: unheard={}", unheard.size(), failure);
+                LOG.warn("exception listener backlog is full: unheard={}", unheard.size(), failure);
                 return;
             }
             unheard.add(failure);
@@ -58,8 +58,8 @@ public final class FailureReports {
             thread.start();
             return true;
         } catch (OutOfMemoryError e) {
-            // The system has no threads left: whoever reports next tries again, and has other things to do.
-            LOG.warn("exception listener cannot be told now: unheard={}", unheard.size(), e);
+            // The system is out of threads. The next report tries again; this caller has other work to do.
+            LOG.warn("cannot start a thread for the exception listener: unheard={}", unheard.size(), e);
             return false;
         }
     }
@@ -73,7 +73,7 @@ public final class FailureReports {
                     told.onException(failure);
                 }
             } catch (Throwable e) {
-                // Whatever a listener throws, it hears of the next failure.
+                // A failing listener is still notified of the next failure.
                 LOG.warn("exception listener failed: failure={}", failure.getMessage(), e);
             }
         }

@@ -1,8 +1,9 @@
 package io.epona.jms.listener;
 
 /**
- * Whoever has a message listener, as the session's thread sees it. What that notes of each of them it finds here, since there may be
- * thousands; no references, with which the garbage collector would have work for each message. Lock held.
+ * A consumer with a message listener, as the dispatcher sees it. The dispatcher keeps its per-consumer state here,
+ * since there may be thousands, and as flags rather than references, which would cause garbage collector work per
+ * message. Lock held.
  */
 public interface ListenerSource {
     /** The next message for the listener; null if there is none. */
@@ -14,7 +15,7 @@ public interface ListenerSource {
     /** See {@link #isListening}. */
     void setListening(boolean isListening);
 
-    /** Whether it stands in line, since there may be a message for it. */
+    /** Whether it is in the dispatcher's ready queue, because it may have a message. */
     boolean isInLine();
 
     /** See {@link #isInLine}. */

@@ -13,26 +13,29 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The threads that call listeners, for all sessions of a process. Whoever begins with a task while others wait has another
- * thread come, so a listener that blocks holds up nobody; but short tasks are over before that one is there, and many
- * sessions get by with few threads, and few wake-ups. With each connection that closes all threads are replaced: listeners
- * leave things in their thread-locals, and those are not to outlive the application. Thread-safe.
+ * The thread pool that runs listeners for all sessions of a process. A worker that starts a task while others are
+ * queued wakes another worker, so a blocking listener delays nobody. Short tasks finish before that worker arrives, so
+ * many sessions need few threads and few wake-ups. All threads are replaced whenever a connection closes, because the
+ * thread-locals that listeners leave behind must not outlive their application. Thread-safe.
  */
 public final class ListenerThreads {
     private static final long IDLE_LIMIT_NS = TimeUnit.SECONDS.toNanos(5);
-    /** Listeners have returned when their connection closes, unless it gave up waiting for them. */
+    /** Listeners have normally returned when their connection closes, unless the close stopped waiting for them. */
     private static final long END_LIMIT_MS = 2_000;
 
     private final ThreadFactory factory;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    /** The one that became idle last is called first: what it needs is still in the processor's caches. */
+    /** A stack: the most recently idle worker is woken first, since its data is still in the CPU cache. */
     private final ArrayDeque<Worker> idle = new ArrayDeque<>();
-    /** Whether a thread was called and has not come yet. It holds whenever there are tasks, if the system has threads. */
+    /**
+     * Whether a worker was woken and is not running yet. True whenever tasks are queued, unless the system is out of
+     * threads.
+     */
     private boolean isComing;
 
     private final Set<Thread> threads = new HashSet<>();
-    /** Whoever closes something, and the listener that it waits for. */
+    /** The wait-for graph: each closing thread, and the listener thread that it waits for. */
     private final Map<Thread, Thread> waits = new ConcurrentHashMap<>();
     /** How many connections are open. */
     private int userCount;
@@ -41,20 +44,20 @@ public final class ListenerThreads {
 
     private long startedCount;
 
-    /** With threads that inherit nothing from the application's. */
+    /** Creates a pool whose threads inherit nothing from application threads. */
     public ListenerThreads() {
         this(task -> BareThreads.newThread(task, ""));
     }
 
-    /** @param factory of threads that have not been started */
+    /** @param factory creates unstarted threads */
     ListenerThreads(ThreadFactory factory) {
         this.factory = factory;
     }
 
     /**
-     * The calling thread waits for a listener until {@link #endWait}.
+     * Records that the calling thread waits for a listener until {@link #endWait}.
      *
-     * @return whether that waits for the caller in turn, perhaps by way of others
+     * @return whether that is a deadlock: the listener waits for the caller, directly or indirectly
      */
     public boolean isCircle(Thread listener) {
         Thread own = Thread.currentThread();
@@ -85,7 +88,7 @@ public final class ListenerThreads {
         BareThreads.join(retire(), END_LIMIT_MS);
     }
 
-    /** Returns the threads that have to end now. */
+    /** Retires the current generation, and returns the threads to join if this was the last connection. */
     private List<Thread> retire() {
         lock.lock();
         try {
@@ -98,10 +101,10 @@ public final class ListenerThreads {
     }
 
     /**
-     * Runs the task soon, whatever others do; it throws nothing. While the system refuses new threads, those that are there do
-     * all, one task after the other.
+     * Runs the task soon, even if other tasks block. The task must not throw. While the system cannot create threads,
+     * the existing ones run all tasks in turn.
      *
-     * @throws OutOfMemoryError if there is not even one; then the task will not run
+     * @throws OutOfMemoryError if there is no thread and none can be created; the task will not run
      */
     void execute(Runnable task) {
         lock.lock();
@@ -146,7 +149,7 @@ public final class ListenerThreads {
 
     private final class Worker implements Runnable {
         private final Condition called = lock.newCondition();
-        /** A new thread was called by being started. */
+        /** Starting a thread counts as waking it. */
         private boolean isCalled = true;
 
         private final int ownGeneration = generation;
@@ -188,7 +191,7 @@ public final class ListenerThreads {
                 try {
                     remainingNs = called.awaitNanos(remainingNs);
                 } catch (InterruptedException e) {
-                    // The application interrupted a thread that is not its own; it ends when it has long been idle.
+                    // The application interrupted a pool thread. Ignore it; the thread exits after its idle timeout.
                     remainingNs = IDLE_LIMIT_NS;
                 }
             }

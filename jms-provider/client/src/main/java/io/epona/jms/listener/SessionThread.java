@@ -9,18 +9,18 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The one thread at a time that calls the message listeners of a session, round robin: one of the client's or, for the
- * session's own listener, one of a server's. State is guarded by the session's monitor.
+ * Dispatches messages to the listeners of a session, round robin and one at a time: on a pool thread or, for the
+ * session's own listener, on an application server's thread. Guarded by the session's monitor.
  */
 public final class SessionThread {
     private final SessionMonitor monitor;
     private final Caller caller;
     /** The consumers with a listener. */
     private final Set<ListenerSource> listening = new HashSet<>();
-    /** Of these, in the order of their turns, those that may have a message: few, be there thousands of consumers. */
+    /** The consumers that may have a message, in turn order; usually few even among thousands. */
     private final FreshQueue<ListenerSource> line = new FreshQueue<>();
 
-    /** The server's thread that calls the session's listener at this moment; null mostly. */
+    /** The application server's thread that is running the session's listener; usually null. */
     private Thread guest;
     /** Whether the connection is being stopped. */
     private boolean isPaused;
@@ -32,7 +32,7 @@ public final class SessionThread {
         caller = new Caller(monitor, threads, this::next);
     }
 
-    /** The consumer has a listener from now on. Lock held. */
+    /** Registers a consumer that now has a listener. Lock held. */
     public void add(ListenerSource consumer) {
         assert monitor.isHeld();
         if (!isEnding) {
@@ -43,7 +43,7 @@ public final class SessionThread {
         }
     }
 
-    /** A consumer may have a message for its listener; to be followed by a signal. Lock held. */
+    /** Queues a consumer that may have a message; the caller signals afterwards. Lock held. */
     public void lineUp(ListenerSource consumer) {
         assert monitor.isHeld();
         if (consumer.isListening() && !consumer.isInLine()) {
@@ -63,7 +63,7 @@ public final class SessionThread {
         }
     }
 
-    /** Has a thread come if a listener may have a message. Lock held. */
+    /** Requests a thread if a listener may have a message. Lock held. */
     public void callThread() {
         assert monitor.isHeld();
         if (mayCall() && !line.isEmpty()) {
@@ -95,19 +95,19 @@ public final class SessionThread {
         return !listening.isEmpty();
     }
 
-    /** Whether no more listeners are called until the connection is started again. Lock held. */
+    /** Whether dispatch is paused until the connection is started again. Lock held. */
     public boolean isPaused() {
         assert monitor.isHeld();
         return isPaused;
     }
 
-    /** Whether no more listeners are called. Lock held. */
+    /** Whether dispatch has stopped because the session is closing. Lock held. */
     public boolean isEnding() {
         assert monitor.isHeld();
         return isEnding;
     }
 
-    /** Blocks until no listener runs; from then on the caller's thread calls one. Lock held. */
+    /** Blocks until no listener is running, then reserves dispatch for the calling thread. Lock held. */
     public void enterGuest() {
         assert monitor.isHeld();
         monitor.awaitArrival(() -> caller.current() == null && guest == null);
@@ -121,18 +121,18 @@ public final class SessionThread {
         monitor.signalArrival();
     }
 
-    /** Whether a message listener of the session calls this, on this thread or on a server's in its place. */
+    /** Whether the caller is a message listener of this session, on a pool thread or an application server's. */
     public boolean isCurrent() {
         return caller.isOwn() || Thread.currentThread() == guest;
     }
 
-    /** The thread of the listener that runs now; null if there is none. Lock held. */
+    /** The thread of the running listener; null if there is none. Lock held. */
     private Thread current() {
         assert monitor.isHeld();
         return guest == null ? caller.thread() : guest;
     }
 
-    /** As {@link #current}, if it is the listener of this consumer, or null is given. Takes the lock. */
+    /** The thread of this consumer's running listener, or of any if the consumer is null; else null. Takes the lock. */
     public Thread current(ListenerSource consumer) {
         monitor.lock();
         try {
@@ -144,14 +144,14 @@ public final class SessionThread {
         }
     }
 
-    /** @throws jakarta.jms.IllegalStateException if a message listener calls, for whose end it would wait */
+    /** @throws jakarta.jms.IllegalStateException if called from a message listener, which would wait for itself */
     public void refuseInListener(String method) throws JMSException {
         if (isCurrent()) {
             throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "not allowed in a message listener: method=" + method);
         }
     }
 
-    /** Blocks until no message listener runs, or the connection is started again. Interrupted, it throws. */
+    /** Blocks until no message listener is running or the connection is started again. Throws if interrupted. */
     public void awaitPause() throws JMSException {
         monitor.lock();
         try {
@@ -167,10 +167,10 @@ public final class SessionThread {
     }
 
     /**
-     * Blocks until a listener has returned, unless it is the caller, or for a time.
+     * Waits, up to the timeout, for a running listener to return, unless it is the caller.
      *
-     * @param consumer whose, or null for any
-     * @return whether it has
+     * @param consumer whose listener to wait for, null for any
+     * @return false on a timeout
      */
     public boolean poll(ListenerSource consumer, long timeoutMs) {
         monitor.lock();
@@ -181,7 +181,7 @@ public final class SessionThread {
         }
     }
 
-    /** Calls no listener, or does so again. Takes the lock. */
+    /** Pauses or resumes dispatch. Takes the lock. */
     public void setPaused(boolean paused) {
         monitor.lock();
         try {
@@ -192,7 +192,7 @@ public final class SessionThread {
         }
     }
 
-    /** No message listener is called any more, but for one that runs at this moment. */
+    /** Stops dispatch permanently; a running listener finishes. */
     public void stopListening() {
         monitor.lock();
         try {

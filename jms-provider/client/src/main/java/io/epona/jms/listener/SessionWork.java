@@ -1,13 +1,13 @@
 package io.epona.jms.listener;
 
-/** Something that the session's thread does for the application. */
+/** One invocation of a message listener or completion listener. */
 public interface SessionWork {
     /** Calls the application, without a lock. */
     void run();
 
-    /** What remains to be done with the lock held. */
+    /** Runs after the invocation, with the lock held. */
     default void finish() {}
 
-    /** Whether it calls the listener of this one. */
+    /** Whether it invokes this consumer's listener. */
     boolean isFor(ListenerSource source);
 }

@@ -1,5 +1,5 @@
 /**
- * Calls the application's listeners, of messages, completions and failures: on few threads that all sessions of the process share,
- * for each session one at a time. Not public API.
+ * Invokes the application's message, completion and exception listeners: on a small thread pool that all sessions of
+ * the process share, and one at a time per session. Not public API.
  */
 package io.epona.jms.listener;

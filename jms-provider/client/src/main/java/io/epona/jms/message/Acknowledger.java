@@ -6,9 +6,9 @@ import jakarta.jms.JMSException;
 @FunctionalInterface
 public interface Acknowledger {
     /**
-     * Acknowledges what the session's mode says.
+     * Acknowledges according to the session's mode.
      *
-     * @throws JMSException if the session is closed or the acknowledgement could not be made
+     * @throws JMSException if the session is closed or the acknowledgement failed
      */
     void acknowledge() throws JMSException;
 }

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Names of classes and of packages. Immutable.
+ * A set of class names and package patterns. Immutable.
  *
- * @param names of single classes
- * @param packages with a dot at the end; their classes match
- * @param trees with a dot at the end, or empty; classes of these packages and of those below match
+ * @param names individual classes
+ * @param packages package names with a trailing dot, whose classes match
+ * @param trees package names with a trailing dot, or empty, whose classes and subpackages match
  */
 record ClassPatterns(Set<String> names, Set<String> packages, Set<String> trees) {
     private static final Pattern FORM = Pattern.compile(
@@ -20,7 +20,7 @@ record ClassPatterns(Set<String> names, Set<String> packages, Set<String> trees)
         return new ClassPatterns(names, Set.of(), Set.of());
     }
 
-    /** @throws IllegalArgumentException naming the one that is not understood */
+    /** @throws IllegalArgumentException naming the invalid pattern */
     ClassPatterns with(Collection<String> added) {
         Set<String> allNames = new HashSet<>(names);
         Set<String> allPackages = new HashSet<>(packages);
@@ -28,7 +28,7 @@ record ClassPatterns(Set<String> names, Set<String> packages, Set<String> trees)
         for (String each : added) {
             if (!FORM.matcher(each).matches()) {
                 throw new IllegalArgumentException(
-                        "class not understood: class=" + each + " forms=com.acme.Order,com.acme.*,com.acme.**");
+                        "invalid class pattern: class=" + each + " forms=com.acme.Order,com.acme.*,com.acme.**");
             } else if (each.endsWith("**")) {
                 allTrees.add(each.substring(0, each.length() - 2));
             } else if (each.endsWith("*")) {

@@ -11,8 +11,8 @@ import jakarta.jms.JMSException;
 import java.util.Arrays;
 
 /**
- * Decodes destinations; one that equals the one before it is the same object, so that the messages of a queue share it.
- * Not thread-safe.
+ * Decodes destinations, reusing the previous object if the destination is the same, so that the messages of a queue
+ * share it. Not thread-safe.
  */
 final class DestinationCache {
     private DestinationKind lastKind = DestinationKind.NONE;
@@ -55,7 +55,7 @@ final class DestinationCache {
             case NONE -> null;
             case QUEUE -> queue(name.text());
             case TOPIC -> topic(name.text());
-            default -> throw MessageErrors.malformed("kind of a destination is unknown: kind=" + kind);
+            default -> throw MessageErrors.malformed("unknown destination kind: kind=" + kind);
         };
     }
 }

@@ -14,11 +14,11 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 
 /**
- * A message whose body is a sequence of bytes: write-only until {@link #reset}, then read-only until {@link #clearBody}.
- * Not thread-safe.
+ * A message whose body is a sequence of bytes: write-only until {@link #reset}, then read-only until {@link
+ * #clearBody}. Not thread-safe.
  *
- * <p>Numbers are written high byte first. A read that throws does not move on. A received body is read where it was
- * received, without a copy.
+ * <p>Numbers are big-endian. A read that throws does not advance the position. A received body is read in place,
+ * without a copy.
  */
 public final class EponaBytesMessage extends EponaMessage implements BytesMessage {
     private static final int INITIAL_CAPACITY = 64;
@@ -101,7 +101,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         } catch (EOFException e) {
             throw MessageErrors.endOfBody(position, length);
         } catch (IOException e) {
-            throw MessageErrors.invalid("body has no text here: position=" + position, e);
+            throw MessageErrors.invalid("body has no valid UTF string at this position: position=" + position, e);
         }
     }
 
@@ -129,7 +129,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         return count;
     }
 
-    /** Passes over that many bytes to read them, and returns where they are. */
+    /** Advances the read position, and returns the previous one. */
     private int advance(int count) throws JMSException {
         requireReadable();
         requireRemaining(count);
@@ -236,7 +236,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         }
     }
 
-    /** Makes room at the end, and returns where it is. */
+    /** Extends the body, and returns the offset of the new bytes. */
     private int extend(int count) throws JMSException {
         if (isReadable) {
             throw MessageErrors.notWriteable("body");

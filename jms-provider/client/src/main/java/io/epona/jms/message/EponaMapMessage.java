@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** A message whose body is a map of names to values. Not thread-safe. */
 public final class EponaMapMessage extends EponaMessage implements MapMessage {
-    /** What was received and has not been decoded yet; null if there is nothing or it has been. */
+    /** The received body until it is decoded; otherwise null. */
     private Slice encoded;
 
     private Map<String, Object> values = new LinkedHashMap<>();

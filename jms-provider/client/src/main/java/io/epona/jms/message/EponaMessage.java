@@ -13,18 +13,18 @@ import java.util.Collections;
 import java.util.Enumeration;
 
 /**
- * A message with headers and properties and, unless it is of a subtype, no body.
+ * A message with headers and properties; only subtypes have a body.
  *
  * <p>Not thread-safe. A received message has read-only properties until {@link #clearProperties} and a read-only body
- * until {@link #clearBody}; what is wrong with its encoded properties or body shows when they are first read. What was
- * sent is independent of the message from then on.
+ * until {@link #clearBody}. Malformed properties or a malformed body are detected when first read. A send copies the
+ * message, so later changes do not affect it.
  */
 public sealed class EponaMessage implements Message
         permits EponaBytesMessage, EponaMapMessage, EponaObjectMessage, EponaStreamMessage, EponaTextMessage {
     private final MessageProperties properties = new MessageProperties();
     private String messageId;
     private long timestampMs;
-    /** A String or a byte[]: which one was set is kept for the receiver. */
+    /** A String or a byte[]; the receiver gets the same type. */
     private Object correlationId;
 
     private Destination replyTo;
@@ -42,7 +42,7 @@ public sealed class EponaMessage implements Message
 
     EponaMessage() {}
 
-    /** Called by the session that delivers the message: what {@link #acknowledge} does; null for nothing. */
+    /** Called by the delivering session to set the action of {@link #acknowledge}; null for none. */
     public final void acknowledgeWith(Acknowledger newAcknowledger) {
         acknowledger = newAcknowledger;
     }
@@ -52,7 +52,7 @@ public sealed class EponaMessage implements Message
         return deliveryCount;
     }
 
-    /** Called by the session that delivers the message: it is the first of its group that the consumer gets. */
+    /** Called by the delivering session if this is the first message of its group for the consumer. */
     public final void markFirstInGroup() {
         properties.markFirstInGroup();
     }
@@ -194,7 +194,7 @@ public sealed class EponaMessage implements Message
         deliveryTimeMs = newDeliveryTimeMs;
     }
 
-    /** Called by the producer: whether the message is not to be delivered before its delivery time. */
+    /** Called by the producer to set whether the message has a delivery delay. */
     public final void setDelayed(boolean newDelayed) {
         isDelayed = newDelayed;
     }
@@ -355,7 +355,7 @@ public sealed class EponaMessage implements Message
     }
 
     /**
-     * Makes this a received message; the slices stay undecoded until they are asked for.
+     * Initializes a received message; the slices are decoded lazily.
      *
      * @param encodedBody null if the message has no body
      */
@@ -376,7 +376,7 @@ public sealed class EponaMessage implements Message
         return false;
     }
 
-    /** A lower bound of the encoded body's length that costs nothing to know. */
+    /** A cheap lower bound on the size of the encoded body. */
     long minBodyLength() {
         return 0;
     }
@@ -389,10 +389,10 @@ public sealed class EponaMessage implements Message
     /** Takes the encoded body of a received message, null if it has none. */
     void receiveBody(Slice body) {}
 
-    /** Returns to the body of a new message. */
+    /** Resets the body to that of a new message. */
     void dropBody() {}
 
-    /** Says which message it is; never shows content. */
+    /** Identifies the message, without its content. */
     @Override
     public final String toString() {
         return getClass().getSimpleName() + "{messageId=" + messageId + " destination=" + destination + "}";

@@ -10,11 +10,11 @@ import java.io.ObjectOutputStream;
 import java.io.Serializable;
 
 /**
- * A message whose body is a serialised object, or null. Not thread-safe.
+ * A message whose body is a serialized object, or null. Not thread-safe.
  *
- * <p>The object is serialised when it is set, so later changes of it do not reach the message, and every
- * {@link #getObject} makes a new one. The object of a received message is made only if the {@link ObjectFilter} of its
- * decoder allows all its classes; an object that was set in this process is not filtered.
+ * <p>The object is serialized when it is set, so later changes to it do not affect the message, and each {@link
+ * #getObject} returns a new copy. A received object is deserialized only if the decoder's {@link ObjectFilter} allows
+ * all its classes; an object that was set in this process is not filtered.
  */
 public final class EponaObjectMessage extends EponaMessage implements ObjectMessage {
     /** Null if there is no object. */
@@ -25,7 +25,7 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
 
     EponaObjectMessage() {}
 
-    /** A message to receive into. */
+    /** Creates a message for the decoder to fill. */
     EponaObjectMessage(ObjectFilter filter) {
         this.filter = filter;
     }
@@ -43,14 +43,14 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(object);
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
-            // The object's own writeObject may throw anything, and what is nested deeply needs a stack as deep.
+            // A custom writeObject may throw anything, and deep nesting may overflow the stack.
             throw MessageErrors.invalid(
                     "object cannot be serialised: class=" + object.getClass().getName() + " cause=" + e, e);
         }
         return Slice.of(bytes.toByteArray());
     }
 
-    /** @throws jakarta.jms.MessageFormatException if the filter refuses a class, or the object cannot be deserialised */
+    /** @throws jakarta.jms.MessageFormatException if the filter rejects a class, or deserialization fails */
     @Override
     public Serializable getObject() throws JMSException {
         if (serialised == null) {

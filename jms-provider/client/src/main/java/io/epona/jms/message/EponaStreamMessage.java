@@ -7,22 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A message whose body is a sequence of values: write-only until {@link #reset}, then read-only until {@link #clearBody}.
- * Not thread-safe.
+ * A message whose body is a sequence of values: write-only until {@link #reset}, then read-only until {@link
+ * #clearBody}. Not thread-safe.
  *
- * <p>A read that throws does not move on: the value can be read as another type.
+ * <p>A read that throws does not advance the position, so the value can be read as another type.
  */
 public final class EponaStreamMessage extends EponaMessage implements StreamMessage {
     private static final int NO_PIECE = -1;
 
-    /** What was received and has not been decoded yet; null if there is nothing or it has been. */
+    /** The received body until it is decoded; otherwise null. */
     private Slice encoded;
 
     private List<Object> values = new ArrayList<>();
     private boolean isReadable;
     private int position;
 
-    /** How much of the array at the position has been read in pieces; negative if none of it. */
+    /** How many bytes of the current byte array value have been read; negative if none. */
     private int pieceOffset = NO_PIECE;
 
     EponaStreamMessage() {}
@@ -122,7 +122,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     private Object next() throws JMSException {
         requireReadable();
         if (pieceOffset != NO_PIECE) {
-            throw MessageErrors.invalid("array before this value has not been read to its end: offset=" + pieceOffset);
+            throw MessageErrors.invalid("previous byte array has not been read to its end: offset=" + pieceOffset);
         } else if (position >= decoded().size()) {
             throw MessageErrors.endOfBody(position, values.size());
         }

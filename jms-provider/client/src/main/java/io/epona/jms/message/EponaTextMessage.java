@@ -6,7 +6,7 @@ import jakarta.jms.TextMessage;
 
 /** A message whose body is text, or null. Not thread-safe. */
 public final class EponaTextMessage extends EponaMessage implements TextMessage {
-    /** What was received and has not been decoded yet; null if there is nothing or it has been. */
+    /** The received body until it is decoded; otherwise null. */
     private Slice encoded;
 
     private String text;

@@ -18,12 +18,12 @@ public final class ForeignMessages {
     private ForeignMessages() {}
 
     /**
-     * A message of ours with the same body, properties, correlation id, type and reply-to.
+     * Returns an Epona message with the same body, properties, correlation id, type and reply-to.
      *
-     * <p>A reply-to of another provider is left out, as the specification allows, and so are properties whose names are
-     * reserved, which the other provider has set. A bytes or stream message is reset before and after.
+     * <p>Another provider's reply-to is omitted, as the specification allows, and so are properties with reserved
+     * names, which that provider has set. A bytes or stream message is reset before and after.
      *
-     * @throws JMSException if the other message throws it, or holds what the specification does not allow
+     * @throws JMSException if the foreign message throws it, or holds a value that the specification does not allow
      */
     public static EponaMessage copyOf(Message foreign) throws JMSException {
         EponaMessage copy = copyBody(foreign);
@@ -36,7 +36,7 @@ public final class ForeignMessages {
         return copy;
     }
 
-    /** Sets the headers that a send has to set on the message that the application gave, as they were sent. */
+    /** Copies the headers that a send must set back to the application's message. */
     public static void copySendHeaders(EponaMessage sent, Message foreign) throws JMSException {
         foreign.setJMSDestination(sent.getJMSDestination());
         foreign.setJMSDeliveryMode(sent.getJMSDeliveryMode());

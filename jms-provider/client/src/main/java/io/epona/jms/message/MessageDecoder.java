@@ -7,10 +7,10 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 
 /**
- * Turns received bytes into messages. To be used again and again by one thread at a time.
+ * Decodes received bytes into messages. Reusable, by one thread at a time.
  *
- * <p>Headers are decoded at once, properties and body when they are first asked for: a message costs a few small objects,
- * however long it is. No length in the bytes is trusted.
+ * <p>Headers are decoded eagerly, properties and body lazily, so a message costs a few small objects regardless of its
+ * size. No length in the input is trusted.
  */
 public final class MessageDecoder {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -31,10 +31,11 @@ public final class MessageDecoder {
     }
 
     /**
-     * Decodes a message, read-only, which is redelivered if the delivery count is greater than 1.
+     * Decodes a read-only message, which is marked redelivered if the delivery count is greater than 1.
      *
-     * @param encoded belongs to the message from now on: it must not be written to any more
-     * @throws JMSException if the bytes are no message; what is wrong inside properties and body shows when they are read
+     * @param encoded owned by the message from now on, and must not be modified
+     * @throws JMSException if the bytes are malformed; errors inside the properties or the body are detected when those
+     *     are read
      */
     public EponaMessage decode(byte[] encoded, int offset, int length, int deliveryCount) throws JMSException {
         try {
@@ -65,7 +66,7 @@ public final class MessageDecoder {
             case MAP -> new EponaMapMessage();
             case STREAM -> new EponaStreamMessage();
             case OBJECT -> new EponaObjectMessage(objectFilter);
-            case NULL_VAL -> throw MessageErrors.malformed("kind of a body is unknown: kind=" + codec.bodyKindRaw());
+            case NULL_VAL -> throw MessageErrors.malformed("unknown body kind: kind=" + codec.bodyKindRaw());
         };
     }
 

@@ -13,8 +13,8 @@ import jakarta.jms.JMSException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Turns messages into the bytes that are sent, stored and delivered. To be used again and again by one thread at a time;
- * in the steady state it allocates nothing but an array in between for text that is long or not ASCII.
+ * Encodes messages into the bytes that are sent, stored and delivered. Reusable, by one thread at a time. In the steady
+ * state it allocates only a temporary array for long or non-ASCII text.
  */
 public final class MessageEncoder {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -22,13 +22,13 @@ public final class MessageEncoder {
     private final WireWriter out = new WireWriter();
 
     /**
-     * Writes a copy of the message as it is now, headers included; what was received and not changed is passed on as it
-     * came. The delivery count is no part of it.
+     * Encodes the message's current state, including its headers but not the delivery count. Received parts that were
+     * not changed are copied as they are.
      *
      * @param buffer grows as needed; after an exception, its content from the offset on is undefined
-     * @return the length of what was written
-     * @throws JMSException if the message is longer than {@link Protocol#MAX_MESSAGE_LENGTH}, or a header, a name or the
-     *     number of values does not fit its field
+     * @return the encoded size
+     * @throws JMSException if the message is larger than {@link Protocol#MAX_MESSAGE_LENGTH}, or a header, a name or
+     *     the number of values does not fit its field
      */
     public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset) throws JMSException {
         requireEncodable(message);

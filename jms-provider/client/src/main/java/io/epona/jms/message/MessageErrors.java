@@ -8,7 +8,7 @@ import jakarta.jms.MessageEOFException;
 import jakarta.jms.MessageNotReadableException;
 import jakarta.jms.MessageNotWriteableException;
 
-/** Makes the exceptions that the specification names for the misuse of a message, and for bytes that are none. */
+/** Creates the exceptions for misused and malformed messages. */
 final class MessageErrors {
     private static final String LABEL = ErrorCode.INVALID_MESSAGE.label();
 
@@ -46,6 +46,6 @@ final class MessageErrors {
 
     static JMSException endOfBody(long position, long length) {
         return new MessageEOFException(
-                LABEL + " message body has no more: position=" + position + " length=" + length, LABEL);
+                LABEL + " end of message body: position=" + position + " length=" + length, LABEL);
     }
 }

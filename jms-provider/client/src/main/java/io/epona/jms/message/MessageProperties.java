@@ -9,18 +9,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The properties of one message; those of a received message are read-only, and decoded when first asked for. */
+/** The properties of one message. Those of a received message are read-only and decoded lazily. */
 final class MessageProperties {
-    /** What has not been decoded yet; null if there is nothing or it has been. */
+    /** The received properties until they are decoded; otherwise null. */
     private Slice encoded;
 
     /** Null until there is a property. */
     private Map<String, Object> values;
 
-    /** How often the message was delivered, a property too; 0 if it was not, or properties were cleared. */
+    /** Exposed as JMSXDeliveryCount; 0 if the message was not received or its properties were cleared. */
     private int deliveryCount;
 
-    /** Likewise a property, of a message that was received. */
+    /** Exposed as a property of a received message. */
     private boolean isFirstInGroup;
 
     private boolean isReadOnly;
@@ -75,14 +75,14 @@ final class MessageProperties {
         return (encoded != null || values != null) && get(PropertyNames.GROUP_ID) != null;
     }
 
-    /** The level of durability that the message asks for, null if it asks for none. */
+    /** The durability level that the message requests, null for none. */
     Durability durability() throws JMSException {
         Object label = encoded == null && values == null ? null : get(Durability.PROPERTY);
         if (label == null) {
             return null;
         }
         return Durability.named(label.toString())
-                .orElseThrow(() -> MessageErrors.invalid("durability not known: property=" + Durability.PROPERTY
+                .orElseThrow(() -> MessageErrors.invalid("unknown durability: property=" + Durability.PROPERTY
                         + " value=" + label + " allowed=" + Durability.labels()));
     }
 
@@ -97,7 +97,7 @@ final class MessageProperties {
                     + value.getClass().getName());
         }
         if (PropertyNames.FIRST_IN_GROUP.equals(name)) {
-            // Who copies a message copies this, too. It belongs to a delivery: the next one says it anew.
+            // Code that copies a message copies this property too. It belongs to one delivery, so it is not stored.
             return;
         }
         if (values == null) {

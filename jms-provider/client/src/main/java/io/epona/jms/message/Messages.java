@@ -1,6 +1,6 @@
 package io.epona.jms.message;
 
-/** Makes empty, writable messages. */
+/** Creates empty, writable messages. */
 public final class Messages {
     private Messages() {}
 

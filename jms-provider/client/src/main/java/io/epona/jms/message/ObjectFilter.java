@@ -6,14 +6,14 @@ import java.util.Collection;
 import java.util.Set;
 
 /**
- * Which classes the object of a received message may consist of. Immutable, safe for use by any thread.
+ * The allow-list of classes for deserializing received object messages. Immutable and thread-safe.
  *
- * <p>Whoever may send to a destination chooses the classes that its receivers would deserialise, and deserialising runs
- * code of these classes: only those are allowed that are known to be harmless, or that the application names. Depth and
- * array lengths are limited by what the received bytes can hold, so that a few bytes cannot ask for a lot of memory.
+ * <p>Anyone who can send to a destination chooses the classes that its receivers would deserialize, and deserialization
+ * runs their code. So only classes that are known to be harmless, or that the application names, are allowed. Depth is
+ * limited, and array lengths are bounded by the size of the input, so that a few bytes cannot allocate a lot of memory.
  */
 public final class ObjectFilter {
-    /** Nested sets cost two to the power of their depth to hash. */
+    /** Hashing nested sets takes time exponential in their depth. */
     private static final int DEPTH_LIMIT = 20;
 
     private static final Set<String> STANDARD_CLASSES = Set.of(
@@ -102,17 +102,17 @@ public final class ObjectFilter {
     }
 
     /**
-     * This filter with further classes, which superclasses need too.
+     * Returns this filter with further classes allowed. Their superclasses must be allowed too.
      *
-     * @param allowed binary names ({@code com.acme.Order$Line}), packages ({@code com.acme.*}) and packages with those
-     *     below them ({@code com.acme.**}, or {@code **} for all)
-     * @throws IllegalArgumentException naming the one that has another form
+     * @param allowed binary names ({@code com.acme.Order$Line}), packages ({@code com.acme.*}), or packages with their
+     *     subpackages ({@code com.acme.**}, or {@code **} for all)
+     * @throws IllegalArgumentException naming the invalid pattern
      */
     public ObjectFilter allowing(Collection<String> allowed) {
         return allowed.isEmpty() ? this : new ObjectFilter(patterns.with(allowed));
     }
 
-    /** As {@link #allowing(Collection)}, of text with commas in between; null for none. */
+    /** Like {@link #allowing(Collection)}, for a comma-separated list; null for none. */
     public ObjectFilter allowing(String allowed) {
         return allowed == null
                 ? this
@@ -135,11 +135,11 @@ public final class ObjectFilter {
 
         private Check(int serialisedLength) {
             this.serialisedLength = serialisedLength;
-            // Each element takes a byte at least, in all arrays together; hash tables are larger than what they hold.
+            // Each array element takes at least one byte of input; hash tables allocate more slots than entries.
             this.remainingElements = 1024 + 2L * serialisedLength;
         }
 
-        /** Why the object was refused, null if it was not. */
+        /** Why the object was rejected, null if it was not. */
         String refusal() {
             return refusal;
         }

@@ -6,9 +6,9 @@ import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
 
-/** Reads objects whose classes the application knows, but this library perhaps does not. */
+/** Deserializes with the thread's context class loader, which sees application classes that this library may not. */
 final class ObjectReader extends ObjectInputStream {
-    /** @param filter null to read whatever comes */
+    /** @param filter null for no filtering */
     ObjectReader(InputStream in, ObjectInputFilter filter) throws IOException {
         super(in);
         if (filter != null) {
@@ -24,7 +24,7 @@ final class ObjectReader extends ObjectInputStream {
             try {
                 return Class.forName(description.getName(), false, application);
             } catch (ClassNotFoundException e) {
-                // Primitive types, and classes that the caller of this library has loaded itself, are found by:
+                // The default lookup finds primitive types, and classes that the calling code has loaded itself.
                 return super.resolveClass(description);
             }
         }

@@ -4,7 +4,7 @@ import jakarta.jms.JMSException;
 import java.util.Locale;
 import java.util.Set;
 
-/** Which names a property may have: the identifiers of message selectors, without those that the provider sets. */
+/** Validates property names: they must be selector identifiers, and not reserved for the provider. */
 final class PropertyNames {
     static final String DELIVERY_COUNT = "JMSXDeliveryCount";
 
@@ -21,9 +21,10 @@ final class PropertyNames {
     private PropertyNames() {}
 
     /**
-     * The value as the property has it: of the names that the specification gives to clients, it gives the types, too.
+     * Converts the value of JMSXGroupID or JMSXGroupSeq to the type that the specification prescribes; other values are
+     * unchanged.
      *
-     * @throws JMSException if the value is of another type
+     * @throws JMSException if the value has the wrong type
      */
     static Object typed(String name, Object value) throws JMSException {
         if (GROUP_SEQUENCE.equals(name)) {
@@ -42,7 +43,7 @@ final class PropertyNames {
     }
 
     private static JMSException wrongType(String name, Object value, String type) {
-        return MessageErrors.invalid("property has another type: name=" + name + " type=" + type + " class="
+        return MessageErrors.invalid("property has the wrong type: name=" + name + " type=" + type + " class="
                 + (value == null ? null : value.getClass().getName()));
     }
 
@@ -61,8 +62,8 @@ final class PropertyNames {
     }
 
     /**
-     * Whether the specification keeps the name from applications: it begins with JMS, and is neither one of the two JMSX
-     * names that clients set nor the name of another provider's property (JMS_…), which a bridge must be able to pass on.
+     * Whether the specification reserves the name: it starts with JMS, and is neither one of the two JMSX names that
+     * clients set nor a provider-specific name (JMS_…), which a bridge must be able to forward.
      */
     static boolean isReserved(String name) {
         return name.startsWith("JMS") && !name.startsWith("JMS_") && !SET_BY_CLIENTS.contains(name);
@@ -81,7 +82,7 @@ final class PropertyNames {
     }
 
     private static boolean isSelectorWord(String name) {
-        // No word is longer, and upper case of anything longer would be garbage on the path of every send.
+        // No keyword is longer, and upper-casing every name would allocate on each send.
         return name.length() <= "BETWEEN".length() && SELECTOR_WORDS.contains(name.toUpperCase(Locale.ROOT));
     }
 }

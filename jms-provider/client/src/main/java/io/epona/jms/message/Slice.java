@@ -4,7 +4,7 @@ import io.epona.protocol.text.Utf8;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** A part of an array that is no longer written to. */
+/** A slice of an array that is no longer modified. */
 record Slice(byte[] array, int offset, int length) {
     private static final byte[] NOTHING = new byte[0];
     static final Slice EMPTY = new Slice(NOTHING, 0, 0);

@@ -2,7 +2,7 @@ package io.epona.jms.message;
 
 import io.epona.protocol.wire.ValueKind;
 
-/** How the value of a property or of an entry of a map or stream is encoded: as a kind, and bits or content. */
+/** Maps a property, map or stream value to its encoding: a kind, and either 64 bits or variable-length content. */
 final class ValueBits {
     private ValueBits() {}
 

@@ -4,12 +4,11 @@ import io.epona.protocol.wire.ValueKind;
 import jakarta.jms.JMSException;
 
 /**
- * The conversion table of the specification, for properties, maps and streams: a value that was written as one type is
- * read as another.
+ * The specification's type conversion table for properties, maps and streams.
  *
- * <p>A null, and text, is treated as {@code valueOf(String)} of the type treats it, which may throw a
- * {@link NumberFormatException} or, for float and double, a {@link NullPointerException}. What the table does not mark is
- * refused with a {@link jakarta.jms.MessageFormatException}.
+ * <p>Null and strings are converted like the target type's {@code valueOf(String)}, which may throw a {@link
+ * NumberFormatException} or, for float and double, a {@link NullPointerException}. Conversions that the table does not
+ * list throw a {@link jakarta.jms.MessageFormatException}.
  */
 final class ValueConversion {
     private ValueConversion() {}
@@ -78,12 +77,12 @@ final class ValueConversion {
         throw refused(value, "byte[]");
     }
 
-    /** The value as the application may have it: an array is copied, everything else cannot be changed. */
+    /** Returns a defensive copy of a byte array; all other values are immutable. */
     static Object isolated(Object value) {
         return value instanceof byte[] bytes ? bytes.clone() : value;
     }
 
-    /** The value isolated from the application's, if a map or a stream can hold it. */
+    /** Checks that a map or stream can hold the value, and returns a defensive copy. */
     static Object requireValue(Object value) throws JMSException {
         if (ValueBits.kindOf(value) == ValueKind.NULL_VAL) {
             throw MessageErrors.invalid("class of the value is not supported: class="

@@ -68,7 +68,7 @@ final class ValuesReader {
         return switch (kind) {
             case TEXT -> content.text();
             case BYTES -> content.copy();
-            case NULL_VAL -> throw MessageErrors.malformed("kind of a value is unknown: kind=" + entry.kindRaw());
+            case NULL_VAL -> throw MessageErrors.malformed("unknown value kind: kind=" + entry.kindRaw());
             default -> ValueBits.valueOf(kind, entry.bits());
         };
     }

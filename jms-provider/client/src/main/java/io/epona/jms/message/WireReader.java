@@ -6,11 +6,10 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads variable-length fields one after the other, without trusting their lengths, which a generated codec would. Not
- * thread-safe.
+ * Reads consecutive variable-length fields. Unlike a generated codec, it does not trust their lengths. Not thread-safe.
  *
- * <p>A length that reaches beyond the end is refused with a JMSException; a length field that itself lies beyond it, with
- * an {@link IndexOutOfBoundsException} of the buffer.
+ * <p>A field that extends beyond the end throws a JMSException; a length prefix that lies beyond the end throws the
+ * buffer's {@link IndexOutOfBoundsException}.
  */
 final class WireReader {
     private final NioBuffer buffer = new NioBuffer();

@@ -12,13 +12,13 @@ import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes the variable-length fields of a message one after the other, as the schema's types shortText and data.
+ * Writes the consecutive variable-length fields of a message, in the schema's types shortText and data.
  *
- * <p>Used where a generated codec would first copy text into an array, and a group of values into a buffer of its own.
- * Nothing is written beyond {@link Protocol#MAX_MESSAGE_LENGTH}. Not thread-safe.
+ * <p>It avoids the copies of a generated codec, which would put text into an array and a group of values into a
+ * separate buffer first. Nothing is written beyond {@link Protocol#MAX_MESSAGE_LENGTH}. Not thread-safe.
  */
 final class WireWriter {
-    /** Text up to this length is likely to be ASCII, which needs no array in between. */
+    /** Text up to this length is likely to be ASCII, which needs no temporary array. */
     private static final int SHORT_TEXT_LENGTH = 128;
 
     private static final int SHORT_LIMIT = 65_534;
@@ -36,7 +36,7 @@ final class WireWriter {
         position = end;
     }
 
-    /** How long the message is by now. */
+    /** The size of the message so far. */
     int length() {
         return position - start;
     }
@@ -123,7 +123,7 @@ final class WireWriter {
     }
 
     private int putUtf8(int offset, String text) throws JMSException {
-        // Each UTF-16 unit takes a byte at least, so that what is far too long is refused before it is copied.
+        // Each UTF-16 unit takes at least one byte, so far oversized text is rejected before it is copied.
         requireRoom(Integer.BYTES + text.length());
         if (text.length() <= SHORT_TEXT_LENGTH && putAscii(offset, text)) {
             return text.length();

@@ -1,9 +1,9 @@
 /**
- * The messages of Jakarta Messaging, and their encoding.
+ * The Jakarta Messaging message types, and their encoding.
  *
- * <p>{@link io.epona.jms.message.Messages} makes the messages that an application fills,
- * {@link io.epona.jms.message.MessageEncoder} turns them into bytes, {@link io.epona.jms.message.MessageDecoder} bytes
- * into received messages. None of these classes is thread-safe: a message belongs to the thread that works with it, an
- * encoder and a decoder to their session.
+ * <p>{@link io.epona.jms.message.Messages} creates messages for an application to fill, {@link
+ * io.epona.jms.message.MessageEncoder} encodes them, and {@link io.epona.jms.message.MessageDecoder} decodes received
+ * ones. None of these classes is thread-safe: a message belongs to the thread that uses it, an encoder or decoder to
+ * its session.
  */
 package io.epona.jms.message;

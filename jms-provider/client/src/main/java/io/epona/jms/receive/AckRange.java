@@ -1,4 +1,4 @@
 package io.epona.jms.receive;
 
-/** Deliveries of a consumer, both ends included. */
+/** An inclusive range of one consumer's delivery ids. */
 public record AckRange(ClientConsumer consumer, long from, long to) {}

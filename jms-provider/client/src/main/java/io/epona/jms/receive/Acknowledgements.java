@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The acknowledgements of a session. Marking is cheap; the frames are written just before a flush, each for all that was
- * marked since the last one, and kept until the broker confirms them. It does so when asked: at once if somebody waits for
- * it or a closed consumer is kept until then, else for many together. Guarded by the session's lock.
+ * Batches the acknowledgements of a session. Marking a delivery is cheap; just before a flush, one frame is written for
+ * everything marked since the last, and it is kept until the broker confirms it. The broker confirms on request: at
+ * once if a caller waits or a closed consumer is retained until then, otherwise for many frames together. Guarded by
+ * the session lock.
  */
 public final class Acknowledgements {
-    /** The broker is asked after so many frames. */
+    /** A confirmation is requested after this many frames. */
     private static final int ASK_FRAMES = 64;
-    /** Or after so many deliveries. */
+    /** A confirmation is requested after this many deliveries. */
     private static final int ASK_DELIVERIES = 4_096;
-    /** Or after this time, so that a session that falls idle keeps nothing. */
+    /** A confirmation is requested after this time, so that an idle session retains nothing. */
     private static final int ASK_MS = 1_000;
 
     private record Sent(long sequence, List<AckRange> ranges) {}
@@ -30,7 +31,7 @@ public final class Acknowledgements {
     private final Runnable beforeFlush = this::writeScheduled;
     private final Runnable askScheduled = this::askScheduled;
     private long lastSequence;
-    /** Up to where the broker was asked to confirm, and how many deliveries were acknowledged since. */
+    /** The last sequence for which a confirmation was requested. */
     private long askedSequence;
 
     private long unaskedDeliveries;
@@ -43,7 +44,7 @@ public final class Acknowledgements {
         this.consumers = consumers;
     }
 
-    /** Has what is marked written with the next flush; without a link that is left to {@link #reopen}. */
+    /** Writes the marked acknowledgements with the next flush; while disconnected, {@link #reopen} does that. */
     void schedule() {
         if (!isScheduled) {
             isScheduled = writer.beforeFlush(beforeFlush);
@@ -61,7 +62,7 @@ public final class Acknowledgements {
         }
     }
 
-    /** Writes what is marked; without a link that is left to {@link #reopen}. */
+    /** Writes the marked acknowledgements; while disconnected, {@link #reopen} does that. */
     public void write() {
         List<AckRange> ranges = consumers.sendAcknowledgements();
         for (int from = 0; from < ranges.size(); from += Protocol.MAX_GROUP_COUNT) {
@@ -69,13 +70,13 @@ public final class Acknowledgements {
         }
     }
 
-    /** As {@link #write}, and has the broker confirm all as soon as it is durable. */
+    /** Like {@link #write}, and requests a confirmation as soon as they are durable. */
     void writeAndAsk() {
         write();
         ask();
     }
 
-    /** Acknowledges one delivery by itself. */
+    /** Acknowledges a single delivery. */
     void writeOnly(ClientConsumer consumer, long deliveryId) {
         add(List.of(new AckRange(consumer, deliveryId, deliveryId)));
     }
@@ -116,7 +117,7 @@ public final class Acknowledgements {
         }
     }
 
-    /** Without a link that is left to {@link #reopen}. */
+    /** While disconnected, {@link #reopen} sends the request. */
     private void ask() {
         if (lastSequence > askedSequence) {
             askedSequence = lastSequence;
@@ -135,18 +136,18 @@ public final class Acknowledgements {
         writer.write(Frames.acknowledge(context.number(), sent.sequence, sent.ranges));
     }
 
-    /** Writes again what a lost broker has not confirmed, then what was marked since. */
+    /** Resends the unconfirmed acknowledgements after a reconnect, then those marked since. */
     public void reopen() {
         unconfirmed.forEach(this::write);
         write();
         if (!unconfirmed.isEmpty()) {
-            // Whoever waits may have asked the lost one.
+            // A waiting caller may have requested its confirmation on the lost link.
             askedSequence = lastSequence;
             writeAsk();
         }
     }
 
-    /** @param onConfirmed is told the consumers of which something was confirmed, some of them often */
+    /** @param onConfirmed called with the consumer of each confirmed range, so possibly several times per consumer */
     void confirmTo(long sequence, Consumer<ClientConsumer> onConfirmed) {
         while (!unconfirmed.isEmpty() && unconfirmed.peek().sequence <= sequence) {
             for (AckRange range : unconfirmed.poll().ranges) {
@@ -156,7 +157,7 @@ public final class Acknowledgements {
         }
     }
 
-    /** Blocks until everything that is marked now is durable; returns whether it is. */
+    /** Blocks until everything marked so far is durable; returns false on a timeout or connection failure. */
     public boolean awaitConfirmed(CloseLimit limit) {
         writeAndAsk();
         long sequence = lastSequence;

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-/** Hears when a consumer may have something to show, or never will have again. */
+/** Notified when a consumer may have a message to deliver, or will never have one again. */
 @FunctionalInterface
 public interface ArrivalListener {
-    /** To be followed by a signal to those who wait. Called with the session's lock held. */
+    /** Called with the session lock held; the caller signals waiting threads afterwards. */
     void onArrival();
 }

@@ -1,23 +1,22 @@
 package io.epona.jms.receive;
 
 /**
- * Deliveries that have come together. Their sessions get them together, too: each is locked once, and its thread woken once. Woken for
- * the first of many, it would often sleep again before the next one is there, at two switches of a core each. What is known of
- * thousands of consumers is far from the processor's caches, and is read here for all at the same time.
- * Event loop only.
+ * Collects deliveries that arrive together and passes them to their sessions as a batch, so that each session is locked
+ * once and its thread woken once. Waking it per message would often cost two context switches each. With thousands of
+ * consumers their state is rarely in the CPU cache, so it is prefetched for the whole batch. Event loop only.
  */
 public final class Arrivals {
     private static final int LIMIT = 32;
 
-    /** New ones each time: in arrays that live for long, each reference would be work for the garbage collector. */
+    /** Allocated per batch: each reference stored in a long-lived array causes work for the garbage collector. */
     private ClientConsumer[] consumers;
 
     private Delivery[] deliveries;
     private int count;
-    /** Without it the compiler would leave out what is read. */
+    /** Keeps the JIT compiler from eliminating the prefetching reads. */
     private int fetched;
 
-    /** Adds one behind the others. */
+    /** Appends a delivery, and dispatches the batch if it is full. */
     public void add(ClientConsumer consumer, Delivery delivery) {
         if (count == 0) {
             consumers = new ClientConsumer[LIMIT];
@@ -31,7 +30,7 @@ public final class Arrivals {
         }
     }
 
-    /** Gives all to their sessions, before these get anything else. */
+    /** Dispatches the batch. Must be called before the sessions receive any other event. */
     public void handOver() {
         if (count == 0) {
             return;
@@ -49,7 +48,7 @@ public final class Arrivals {
         }
     }
 
-    /** Up to where the deliveries from a place on are for the same session. */
+    /** Returns the exclusive end of the run of deliveries, starting at this index, that belong to one session. */
     private int endOfSession(int from) {
         int to = from + 1;
         while (to < count && consumers[to].events() == consumers[from].events()) {
@@ -58,7 +57,7 @@ public final class Arrivals {
         return to;
     }
 
-    /** Step by step: each reads the next piece for all of them. */
+    /** Warms the CPU cache in passes; each pass reads one level of indirection for all consumers. */
     private void fetch() {
         int sum = 0;
         for (int i = 0; i < count; i++) {

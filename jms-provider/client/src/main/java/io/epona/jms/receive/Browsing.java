@@ -8,12 +8,12 @@ import jakarta.jms.JMSException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What the browsers of a session ask of the broker. Any thread; methods that block say so and take the lock themselves. */
+/** Sends the requests of a session's queue browsers. Any thread; blocking methods take the session lock themselves. */
 public final class Browsing {
     private final SessionContext context;
     private final SessionMonitor monitor;
     private final SessionRequests requests;
-    /** Whose answer is awaited, by request. */
+    /** The snapshots that await a response, by request number. */
     private final Map<Integer, QueueSnapshot> awaited = new HashMap<>();
 
     public Browsing(SessionContext context, SessionRequests requests) {
@@ -23,22 +23,22 @@ public final class Browsing {
     }
 
     /**
-     * Blocks until the broker has found the queue and the selector to be acceptable.
+     * Blocks until the broker has validated the queue and the selector.
      *
-     * @throws jakarta.jms.InvalidSelectorException if the selector is not one
+     * @throws jakarta.jms.InvalidSelectorException if the selector is invalid
      */
     public void check(String queue, String selector) throws JMSException {
         fetch(new QueueSnapshot(queue, selector), 0);
     }
 
-    /** Blocks until the broker has taken a snapshot of a queue and sent the first messages of it. */
+    /** Blocks until the broker has taken a snapshot of the queue and sent its first batch of messages. */
     public QueueSnapshot snapshot(String queue, String selector) throws JMSException {
         QueueSnapshot snapshot = new QueueSnapshot(queue, selector);
         fetch(snapshot, batchCount());
         return snapshot;
     }
 
-    /** The next message, null if there is none. Blocks until the broker has answered if it has to be asked. */
+    /** Returns the next message, null at the end. Blocks if another batch has to be fetched. */
     public Delivery next(QueueSnapshot snapshot) throws JMSException {
         while (true) {
             monitor.lock();
@@ -79,7 +79,7 @@ public final class Browsing {
         }
     }
 
-    // Events of the event loop, which take the lock
+    // Called by the event loop; these methods take the lock
 
     public void onMessage(int request, Delivery message) {
         monitor.lock();

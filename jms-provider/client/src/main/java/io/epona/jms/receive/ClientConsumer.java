@@ -4,14 +4,14 @@ import io.epona.jms.session.Failure;
 import io.epona.jms.session.SessionRequests;
 import java.util.List;
 
-/** A consumer as the broker knows it. Guarded by the session's lock. */
+/** The protocol state of one consumer. Guarded by the session lock. */
 public final class ClientConsumer {
-    /** Where a consumer is in its life. */
+    /** The lifecycle states of a consumer. */
     enum State {
         /** The broker has not yet accepted it. */
         OPENING,
         OPEN,
-        /** Closed for the application; what it has shown may still have to be acknowledged. */
+        /** Closed for the application; its delivered messages may still have to be acknowledged. */
         CLOSING,
         /** The broker has closed it. */
         CLOSED;
@@ -37,14 +37,14 @@ public final class ClientConsumer {
     private State state = State.OPENING;
     private boolean isOpenOnLink;
     private Failure failure;
-    /** Null for nobody. */
+    /** Null if none is set. */
     private ArrivalListener onArrival;
 
     /**
-     * A consumer that the broker has yet to accept.
+     * Creates a consumer that the broker has yet to accept.
      *
      * @param events the session that it belongs to
-     * @param table that of the session
+     * @param table the session's table of prefetched deliveries
      */
     ClientConsumer(int number, ConsumerEvents events, Source source, Prefetch prefetch, WaitingTable table) {
         this(number, events, source, prefetch, table, false);
@@ -60,7 +60,7 @@ public final class ClientConsumer {
         this.isLoaded = isLoaded;
     }
 
-    /** One that has these deliveries, which the broker has moved to it, and never gets more. */
+    /** Creates a consumer that holds the deliveries that the broker has moved to it, and never receives more. */
     static ClientConsumer loaded(
             int number,
             ConsumerEvents events,
@@ -81,7 +81,7 @@ public final class ClientConsumer {
         return number;
     }
 
-    /** Hears what the broker says of it. */
+    /** The receiver of the broker's frames for this consumer. */
     public ConsumerEvents events() {
         return events;
     }
@@ -105,7 +105,7 @@ public final class ClientConsumer {
     void moveTo(State next) {
         if (!state.permits(next)) {
             throw new IllegalStateException(
-                    "consumer state may not change: consumer=" + number + " from=" + state + " to=" + next);
+                    "illegal consumer state transition: consumer=" + number + " from=" + state + " to=" + next);
         }
         state = next;
     }
@@ -114,17 +114,17 @@ public final class ClientConsumer {
         return state == State.CLOSING || state == State.CLOSED;
     }
 
-    /** Whether a connection consumer has loaded what it has. */
+    /** Whether its deliveries were loaded by a connection consumer. */
     boolean isLoaded() {
         return isLoaded;
     }
 
-    /** Up to which delivery it keeps, once closed, what the session has yet to settle. */
+    /** The highest delivery id that it keeps after closing, for the session to settle. */
     long keptTo() {
         return isLoaded ? deliveries.nextId() - 1 : deliveries.shownTo();
     }
 
-    /** The request that opens it, on whichever link. */
+    /** The request that opens it, on the current or an earlier link. */
     SessionRequests.Request openRequest() {
         return openRequest;
     }
@@ -134,7 +134,7 @@ public final class ClientConsumer {
         isOpenOnLink = false;
     }
 
-    /** The request that closes it, null before. */
+    /** The request that closes it; null before the close. */
     SessionRequests.Request closeRequest() {
         return closeRequest;
     }
@@ -143,7 +143,7 @@ public final class ClientConsumer {
         closeRequest = request;
     }
 
-    /** Whether the broker on the present link has accepted it; until then nothing is shown to the application. */
+    /** Whether the broker has accepted it on the current link; until then it delivers nothing to the application. */
     boolean isOpenOnLink() {
         return isOpenOnLink;
     }
@@ -152,7 +152,7 @@ public final class ClientConsumer {
         isOpenOnLink = isOpen;
     }
 
-    /** Has somebody told when there may be something to show, or never will be again; null for nobody. Lock held. */
+    /** Sets the arrival listener; null removes it. Lock held. */
     public void onArrival(ArrivalListener listener) {
         onArrival = listener;
     }
@@ -163,7 +163,7 @@ public final class ClientConsumer {
         }
     }
 
-    /** Why a resumed broker would not have it again; null normally. */
+    /** Why the broker rejected the consumer on a resume; normally null. */
     Failure failure() {
         return failure;
     }

@@ -2,17 +2,19 @@ package io.epona.jms.receive;
 
 import java.util.Set;
 
-/** Hears what the broker says of the consumers of one session. Event loop. */
+/** Receives the broker's frames for the consumers of one session. Event loop. */
 public interface ConsumerEvents {
     /** The number of the session. */
     int session();
 
-    /** Its consumers get those from one place to another, which is not included. */
+    /** Receives the batch's deliveries from index {@code from} up to, but excluding, {@code to}. */
     void onDeliveries(Arrivals arrivals, int from, int to);
 
-    /** @param hasHoldEnded whether others could have the messages that the consumer held */
+    /**
+     * @param hasHoldEnded whether the consumer's unacknowledged messages were available to other consumers meanwhile
+     */
     void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded);
 
-    /** Others have some of what a consumer holds that is being opened again; more may follow. */
+    /** Some unacknowledged messages of a consumer that is being reopened went to other consumers; more may follow. */
     void onHeldRefused(ClientConsumer consumer, Set<Long> refused);
 }

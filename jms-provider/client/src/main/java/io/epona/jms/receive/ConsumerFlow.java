@@ -4,10 +4,13 @@ import io.epona.jms.session.FrameWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** When the consumers of a session get credit, and when they may show messages. Guarded by the session's lock. */
+/**
+ * Decides when the consumers of a session get credit, and when they may deliver to the application. Guarded by the
+ * session lock.
+ */
 public final class ConsumerFlow {
     private final FrameWriter writer;
-    /** Those that have no credit until the start: what they were given would be seen by nobody. */
+    /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
     private final List<ClientConsumer> waiting = new ArrayList<>();
 
     private final GroupFence fence;
@@ -32,7 +35,7 @@ public final class ConsumerFlow {
         return isStarted;
     }
 
-    /** While the session recovers, what arrives is not for the application: it comes again. */
+    /** Deliveries that arrive during recovery are dropped; the broker redelivers them. */
     void setRecovering(boolean recovering) {
         isRecovering = recovering;
     }
@@ -45,7 +48,7 @@ public final class ConsumerFlow {
         return isFlowing(consumer) && !fence.isUp();
     }
 
-    /** As {@link #mayShow}, but for the fence. */
+    /** Like {@link #mayShow}, but ignores the group fence. */
     boolean isFlowing(ClientConsumer consumer) {
         return isStarted && !isRecovering && consumer.isOpenOnLink() && !consumer.isClosing();
     }
@@ -54,7 +57,7 @@ public final class ConsumerFlow {
         return isStarted && !isRecovering && consumer.isOpenOnLink();
     }
 
-    /** Fills up the credit of a consumer whose credit stands at zero. */
+    /** Grants full credit to a consumer that has none. */
     void grant(ClientConsumer consumer) {
         if (!isStarted) {
             waiting.removeIf(other -> other == consumer || other.isClosing());

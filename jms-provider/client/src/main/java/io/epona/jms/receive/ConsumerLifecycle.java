@@ -59,7 +59,7 @@ public final class ConsumerLifecycle {
         }
     }
 
-    /** The application was told that there is no consumer, though the broker may have opened it. */
+    /** Cleans up after a failed open: the application got an exception, but the broker may have opened the consumer. */
     private void giveUp(ClientConsumer consumer) {
         SessionRequests.Request request = consumer.openRequest();
         if (request != null && !monitor.hasFailed()) {
@@ -73,8 +73,9 @@ public final class ConsumerLifecycle {
     }
 
     /**
-     * Blocks until the broker has closed the consumer, or for a time; without a link it hears of that on the next one. What
-     * the application has seen stays to be acknowledged. Once the session is closing, its close covers the consumer.
+     * Blocks until the broker has closed the consumer, or a timeout; while disconnected, the request is sent after the
+     * reconnect. Delivered messages can still be acknowledged. If the session is already closing, that close covers the
+     * consumer.
      */
     public void close(ClientConsumer consumer) {
         monitor.lock();
@@ -103,7 +104,7 @@ public final class ConsumerLifecycle {
         }
     }
 
-    /** Has the broker close all consumers, without waiting, so that others get what these have not shown. Lock held. */
+    /** Closes all consumers without waiting, so that other consumers get their prefetched messages. Lock held. */
     public void beginCloseAll() {
         assert monitor.isHeld();
         acknowledgements.writeAndAsk();
@@ -131,15 +132,15 @@ public final class ConsumerLifecycle {
         forgetIfSettled(consumer);
     }
 
-    /** Forgets closed consumers of which the broker needs to hear nothing more. Lock held. */
+    /** Removes closed consumers whose deliveries are all settled. Lock held. */
     public void forgetSettled() {
         assert monitor.isHeld();
         consumers.all().forEach(this::forgetIfSettled);
     }
 
     void forgetIfSettled(ClientConsumer consumer) {
-        // One that is being opened again may be settled meanwhile, by an outcome that the broker tells first. Its
-        // answer must still find it: the session waits for that, and the broker has it open until it is closed.
+        // A consumer that is being reopened may be settled by an outcome that arrives first. The open response must
+        // still find it: the session waits for that, and the broker keeps it open until it is closed again.
         if (consumer.state() == ClientConsumer.State.CLOSED
                 && consumer.deliveries().count() == 0
                 && !opening.isAwaiting(consumer)) {
@@ -148,7 +149,7 @@ public final class ConsumerLifecycle {
         }
     }
 
-    /** Whether there are any, be it closed ones. Lock held. */
+    /** Whether the session has consumers, counting closed ones that are not yet settled. Lock held. */
     public boolean hasConsumers() {
         assert monitor.isHeld();
         return !consumers.isEmpty();

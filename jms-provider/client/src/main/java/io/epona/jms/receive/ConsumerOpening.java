@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Opens the consumers of a session on a link, first or again. Guarded by the session's lock. */
+/** Opens the consumers of a session on a link, and reopens them after a reconnect. Guarded by the session lock. */
 public final class ConsumerOpening {
-    /** A frame names so many deliveries, that other frames need not wait long behind it. */
+    /** The most deliveries listed per frame, so that one frame does not delay others for long. */
     private static final int PIECE_COUNT = 4_000;
 
     private final SessionContext context;
@@ -24,9 +24,7 @@ public final class ConsumerOpening {
     private final List<RefusedDelivery> refusedShown = new ArrayList<>();
     private Runnable onAnswer = () -> {};
 
-    /**
-     * @param onConsumerLost hears when a broker would not have a consumer again that the application uses
-     */
+    /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpening(
             SessionContext context,
             Consumers consumers,
@@ -54,9 +52,9 @@ public final class ConsumerOpening {
     }
 
     /**
-     * Has the broker open all consumers again, which hold what they held.
+     * Reopens all consumers, reclaiming their unacknowledged deliveries.
      *
-     * @param isSameRun whether the broker is still the one that delivered what is held
+     * @param isSameRun whether the broker is the same run that made those deliveries
      */
     public void reopen(boolean isSameRun) {
         for (ClientConsumer consumer : consumers.all()) {
@@ -65,14 +63,14 @@ public final class ConsumerOpening {
                 if (!isSameRun) {
                     deliveries.loseNonPersistent();
                 }
-                // Another run of the broker knows nothing of what a subscription without durability delivered, and may
-                // have given the same numbers to other messages.
+                // A restarted broker knows nothing of a non-durable subscription's deliveries, and may have reused
+                // their message numbers.
                 open(consumer, true, isSameRun || consumer.source().outlivesBroker());
             }
         }
     }
 
-    /** Has the broker open a consumer that is new. */
+    /** Opens a new consumer. */
     void open(ClientConsumer consumer) {
         open(consumer, false, true);
     }
@@ -100,25 +98,25 @@ public final class ConsumerOpening {
         return unanswered.isEmpty();
     }
 
-    /** Whether a link waits for the broker's answer about this one. */
+    /** Whether the response to this consumer's open request is pending. */
     boolean isAwaiting(ClientConsumer consumer) {
         return unanswered.contains(consumer);
     }
 
-    /** What the application has seen and others have now; to be asked once. */
+    /** Returns and clears the deliveries that the application has received and that went to other consumers. */
     public List<RefusedDelivery> takeRefused() {
         List<RefusedDelivery> refused = List.copyOf(refusedShown);
         refusedShown.clear();
         return refused;
     }
 
-    /** These deliveries may be others' now; to be told before the consumer's request is answered. */
+    /** Marks deliveries as possibly lost to other consumers. Call this before the open request is answered. */
     void onRefused(ClientConsumer consumer, Set<Long> deliveryIds) {
         consumer.deliveries().refuse(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
     }
 
     private void noteRefused(ClientConsumer consumer, long deliveryId, boolean wasAcknowledged) {
-        // What the session is giving back just now, it has done with.
+        // The session is requeueing its unacknowledged deliveries anyway.
         if (wasAcknowledged || !flow.isRecovering()) {
             refusedShown.add(new RefusedDelivery(consumer, deliveryId, wasAcknowledged));
         }
@@ -140,7 +138,7 @@ public final class ConsumerOpening {
         if (consumer.state() == ClientConsumer.State.OPENING) {
             consumer.moveTo(ClientConsumer.State.OPEN);
         } else if (consumer.state() == ClientConsumer.State.CLOSED) {
-            // It was opened again for the sake of what it holds only.
+            // The consumer was reopened only to reclaim its unacknowledged deliveries.
             long deliveredTo = consumer.keptTo();
             requests.begin(number -> Frames.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
@@ -150,7 +148,7 @@ public final class ConsumerOpening {
     }
 
     private void onRefused(ClientConsumer consumer, Failure refusal) {
-        // Somebody else has the subscription now, or it is gone, and with it all that was held.
+        // The subscription is deleted or has another owner, so all its deliveries are lost.
         consumer.deliveries().refuseAll((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
         if (consumer.state() == ClientConsumer.State.CLOSING) {
             requests.answer(consumer.closeRequest().number(), null);

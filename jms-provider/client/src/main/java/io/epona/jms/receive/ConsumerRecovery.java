@@ -4,7 +4,10 @@ import io.epona.jms.session.Frame;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
 
-/** The consumers' side of a recover or rollback: returns unacknowledged deliveries to the broker. Guarded by the session lock. */
+/**
+ * The consumers' side of a recover or rollback: returns unacknowledged deliveries to the broker. Guarded by the session
+ * lock.
+ */
 public final class ConsumerRecovery {
     private final SessionContext context;
     private final Consumers consumers;
@@ -27,7 +30,7 @@ public final class ConsumerRecovery {
         this.monitor = context.monitor();
     }
 
-    /** Everything not acknowledged goes back to the broker; what arrives from now on is dropped. Lock held. */
+    /** Starts returning all unacknowledged deliveries; those that arrive from now on are dropped. Lock held. */
     public void beginRecovery() {
         assert monitor.isHeld();
         acknowledgements.write();
@@ -39,13 +42,13 @@ public final class ConsumerRecovery {
         }
     }
 
-    /** Says what the application has seen. Lock held. */
+    /** Builds the recover request, which reports what the application has received. Lock held. */
     public Frame recoverFrame(int request) {
         assert monitor.isHeld();
         return Frames.recover(request, context.number(), consumers.shown());
     }
 
-    /** The broker has it back. Lock held. */
+    /** Called once the broker has requeued the deliveries. Lock held. */
     public void endRecovery(boolean isTransacted) {
         assert monitor.isHeld();
         flow.setRecovering(false);

@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The consumers of a session, with closed ones as long as the broker has to be told about what they have shown. Guarded by
- * the session's lock.
+ * The consumers of a session, including closed ones whose deliveries are not yet settled. Guarded by the session lock.
  */
 public final class Consumers {
     private final Set<ClientConsumer> list = new LinkedHashSet<>();
-    /** Those with acknowledgements to send: a session may have thousands of consumers, and few of them any. */
+    /** The consumers with unsent acknowledgements, which are usually few even among thousands. */
     private final FreshQueue<ClientConsumer> marked = new FreshQueue<>();
 
     private final WaitingTable waiting = new WaitingTable();
@@ -25,7 +24,7 @@ public final class Consumers {
         this.writer = writer;
     }
 
-    /** Where the deliveries lie that they have not shown. */
+    /** The storage for the consumers' prefetched deliveries. */
     WaitingTable waiting() {
         return waiting;
     }
@@ -49,7 +48,10 @@ public final class Consumers {
         return list.contains(consumer);
     }
 
-    /** A copy, in order of opening, so a durable subscription that changed hands is opened by the older one first. */
+    /**
+     * Returns a copy in order of opening, so that the earlier of two consumers of one durable subscription is reopened
+     * first.
+     */
     List<ClientConsumer> all() {
         return List.copyOf(list);
     }
@@ -67,7 +69,7 @@ public final class Consumers {
         return false;
     }
 
-    /** Counts a delivery of a consumer as acknowledged. */
+    /** Marks a delivery as acknowledged. */
     void acknowledge(ClientConsumer consumer, long deliveryId) {
         Deliveries deliveries = consumer.deliveries();
         boolean isMarked = deliveries.hasUnsentAcknowledgement();
@@ -77,13 +79,13 @@ public final class Consumers {
         }
     }
 
-    /** Counts as acknowledged all that the application has seen, in no more ranges than a frame can name. */
+    /** Marks everything delivered to the application as acknowledged, in no more ranges than fit one frame. */
     public void acknowledgeShown() {
         int passedOver = 0;
         for (ClientConsumer consumer : list) {
             if (consumer.deliveries().hasUnacknowledged()
                     && consumer.deliveries().isMixed()) {
-                // Ranges end where something waits.
+                // Each prefetched delivery that was overtaken may split a range.
                 passedOver += consumer.deliveries().waitingCount();
             }
         }
@@ -103,7 +105,7 @@ public final class Consumers {
         }
     }
 
-    /** What a consumer has not shown is the broker's again, which may give it to others. */
+    /** Returns a consumer's prefetched deliveries to the broker, which may give them to other consumers. */
     void giveBackWaiting(ClientConsumer consumer) {
         Deliveries deliveries = consumer.deliveries();
         IdRanges ranges = deliveries.waitingRanges();
@@ -115,8 +117,8 @@ public final class Consumers {
     }
 
     /**
-     * Gives back what waits of those consumers that have shown later deliveries first. The broker is told next up to which
-     * one the application has seen them.
+     * Returns the prefetched deliveries of consumers that have delivered out of id order, because the broker is told
+     * next only the highest id that the application has received.
      */
     void giveBackPassedOver() {
         for (ClientConsumer consumer : list) {
@@ -126,7 +128,7 @@ public final class Consumers {
         }
     }
 
-    /** The ranges that are acknowledged and not sent, which count as sent from now on. */
+    /** Returns the unsent acknowledgement ranges and marks them as sent. */
     public List<AckRange> sendAcknowledgements() {
         List<AckRange> ranges = new ArrayList<>(marked.size());
         for (ClientConsumer consumer = marked.poll(); consumer != null; consumer = marked.poll()) {
@@ -135,7 +137,7 @@ public final class Consumers {
         return ranges;
     }
 
-    /** Up to where each consumer has shown messages. */
+    /** For each consumer, the range up to the highest id delivered to the application. */
     List<AckRange> shown() {
         List<AckRange> ranges = new ArrayList<>(list.size());
         for (ClientConsumer consumer : list) {

@@ -8,43 +8,46 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a consumer has received and the broker has not yet confirmed as acknowledged. Guarded by the session's lock.
- *
+ * The deliveries that a consumer has received and whose acknowledgement the broker has not yet confirmed. Guarded by
+ * the session lock.
  * <pre>
- *  waiting ──► shown ──► acknowledged ──► sent ──► confirmed
- *  │◄──────────── held on a resume ──────────────►│
+ * prefetched ──► delivered ──► acknowledged ──► sent ──► confirmed
+ * │◄─────────── reclaimed on a resume ────────────►│
  * </pre>
  *
- * The application sees what waits by priority, so a delivery may be shown before others with lower ids. What is acknowledged
- * goes to the broker a little later, many at once, in ranges of ids that leave out what waits.
+ * <p>Prefetched messages are delivered to the application by priority, so a delivery may overtake others with lower
+ * ids. Acknowledgements are sent in batches, as id ranges that exclude prefetched deliveries.
  */
 public final class Deliveries {
     private final ShownDeliveries shown = new ShownDeliveries();
     private final WaitingDeliveries waiting;
     private final IdRanges unsent = new IdRanges();
-    /** What the application has seen, not acknowledged, and lost to others; null as long as there was never anything. */
+    /**
+     * Ids that the application received and had not acknowledged when they went to other consumers; null until the
+     * first.
+     */
     private Set<Long> lost;
 
     private long nextId = 1;
     private long shownTo;
 
-    /** @param table that of the session */
+    /** @param table the session's table of prefetched deliveries */
     Deliveries(WaitingTable table) {
         waiting = new WaitingDeliveries(table);
     }
 
-    /** Hears of deliveries that the application has seen and may not go on with. */
+    /** Notified of deliveries that the application has received but no longer owns. */
     @FunctionalInterface
     interface RefusalListener {
         void onRefused(long id, boolean wasAcknowledged);
     }
 
-    /** See {@link Arrivals}: reads where its parts are. */
+    /** Touches this object to warm the CPU cache; see {@link Arrivals}. */
     int fetch() {
         return (int) nextId;
     }
 
-    /** Reads something of each part. */
+    /** Touches each of its components to warm the CPU cache. */
     int fetchParts() {
         return waiting.count() + shown.fetch() + unsent.count();
     }
@@ -54,7 +57,7 @@ public final class Deliveries {
         waiting.add(delivery);
     }
 
-    /** Notes that a delivery came without keeping it. */
+    /** Records the id of a delivery that is dropped. */
     void skip(Delivery delivery) {
         nextId = delivery.id() + 1;
     }
@@ -63,7 +66,7 @@ public final class Deliveries {
         return waiting.count() > 0;
     }
 
-    /** Takes the next one for the application to see; null if there is none. */
+    /** Takes the next delivery for the application; null if there is none. */
     Delivery show() {
         Delivery delivery = waiting.poll();
         if (delivery != null) {
@@ -73,30 +76,30 @@ public final class Deliveries {
         return delivery;
     }
 
-    /** Forgets the one that was just shown: the application does not see it after all. */
+    /** Forgets the delivery that was just taken, because it has expired. */
     void expire(Delivery delivery) {
         shown.remove(delivery.id(), delivery.id());
     }
 
-    /** The next ones that the application has not seen, this many at most. */
+    /** Returns up to this many of the next prefetched deliveries. */
     public List<Delivery> firstWaiting(int limit) {
         return waiting.first(limit);
     }
 
-    /** These are another consumer's from now on. */
+    /** Removes deliveries that have moved to another consumer. */
     void moveAway(List<Delivery> moved) {
         Set<Long> ids = moved.stream().map(Delivery::id).collect(Collectors.toSet());
         waiting.keepIf(delivery -> !ids.contains(delivery.id()));
     }
 
-    /** Counts one that was shown as acknowledged; nothing if it was given back. */
+    /** Marks a delivered message as acknowledged; does nothing if it was requeued. */
     void acknowledge(long id) {
         if (shown.acknowledge(id)) {
             unsent.add(id, !waiting.isMixed() && shown.unacknowledgedCount() == 0);
         }
     }
 
-    /** Counts all that were shown as acknowledged. */
+    /** Marks all delivered messages as acknowledged. */
     void acknowledgeShown() {
         if (!waiting.isMixed()) {
             shown.acknowledgeAll(id -> unsent.add(id, true));
@@ -115,7 +118,7 @@ public final class Deliveries {
         return at < 0 ? -at - 1 : at;
     }
 
-    /** In order. */
+    /** Sorted by id. */
     private long[] waitingIds() {
         return waiting.first(waiting.count()).stream()
                 .mapToLong(Delivery::id)
@@ -123,7 +126,7 @@ public final class Deliveries {
                 .toArray();
     }
 
-    /** Counts one as acknowledged of which the broker hears by itself. */
+    /** Marks a delivery as acknowledged without batching it; the caller sends the acknowledgement. */
     public boolean acknowledgeAlone(long id) {
         return shown.acknowledge(id);
     }
@@ -132,7 +135,7 @@ public final class Deliveries {
         return !unsent.isEmpty();
     }
 
-    /** Adds what is acknowledged and was not sent, which counts as sent from now on. */
+    /** Adds the unsent acknowledgements to the list and marks them as sent. */
     void sendAcknowledgements(ClientConsumer owner, List<AckRange> ranges) {
         for (int i = 0; i < unsent.count(); i++) {
             ranges.add(new AckRange(owner, unsent.from(i), unsent.to(i)));
@@ -145,7 +148,7 @@ public final class Deliveries {
         shown.remove(from, to);
     }
 
-    /** Whether it was shown, and neither given back nor confirmed as acknowledged. */
+    /** Whether it was delivered to the application, and neither requeued nor confirmed as acknowledged. */
     boolean hasShown(Delivery delivery) {
         return shown.contains(delivery.id());
     }
@@ -154,7 +157,7 @@ public final class Deliveries {
         return shown.unacknowledgedCount() > 0;
     }
 
-    /** The broker has everything back that was not acknowledged; ids up to here mean nothing any more. */
+    /** The broker has requeued all unacknowledged deliveries, so all ids so far are void. */
     void giveBackUnacknowledged() {
         shown.removeUnacknowledged();
         lost = null;
@@ -162,7 +165,7 @@ public final class Deliveries {
         shownTo = nextId - 1;
     }
 
-    /** As {@link #giveBackUnacknowledged} after a transaction that took no effect, whatever its commit acknowledged. */
+    /** Like {@link #giveBackUnacknowledged}, after a rollback: also discards what a failed commit had acknowledged. */
     void giveBackAll() {
         shown.remove(Long.MIN_VALUE, Long.MAX_VALUE);
         unsent.clear();
@@ -173,12 +176,12 @@ public final class Deliveries {
         waiting.clear();
     }
 
-    /** Whether some that wait have lower ids than others that the application has seen. */
+    /** Whether a message has overtaken prefetched ones with lower ids. */
     boolean isMixed() {
         return waiting.isMixed();
     }
 
-    /** The ids of what waits. */
+    /** The ids of the prefetched deliveries. */
     IdRanges waitingRanges() {
         IdRanges ranges = new IdRanges();
         for (long id : waitingIds()) {
@@ -188,8 +191,8 @@ public final class Deliveries {
     }
 
     /**
-     * Another run of the broker knows nothing of what is not persistent. What was shown already is left to the application,
-     * but is not held any more: other messages may have got those numbers.
+     * A restarted broker has lost all non-persistent messages. The application keeps those that it has received, but
+     * they are not reclaimed, because their message numbers may have been reused.
      */
     void loseNonPersistent() {
         shown.loseVolatile();
@@ -197,9 +200,9 @@ public final class Deliveries {
     }
 
     /**
-     * Forgets deliveries that others have now.
+     * Forgets deliveries that went to other consumers.
      *
-     * @param onShownRefused hears of each one that the application has already seen
+     * @param onShownRefused called for each one that the application has already received
      */
     void refuse(Set<Long> ids, RefusalListener onShownRefused) {
         if (ids.isEmpty()) {
@@ -218,7 +221,7 @@ public final class Deliveries {
         }
     }
 
-    /** As {@link #refuse}, of all that there are. */
+    /** Like {@link #refuse}, for all deliveries. */
     void refuseAll(RefusalListener onShownRefused) {
         dropWaiting();
         Set<Long> ids = new HashSet<>();
@@ -226,12 +229,12 @@ public final class Deliveries {
         refuse(ids, onShownRefused);
     }
 
-    /** Whether one that the application wants to acknowledge was lost to others; to be asked once. */
+    /** Whether a delivery that the application is acknowledging went to another consumer. Returns true only once. */
     public boolean takeLost(long id) {
         return lost != null && lost.remove(id);
     }
 
-    /** What is held on a resume. */
+    /** The deliveries to reclaim on a resume. */
     HeldDeliveries held() {
         HeldDeliveries held = new HeldDeliveries(count());
         List<Delivery> unseen = waiting.first(waiting.count());
@@ -271,7 +274,7 @@ public final class Deliveries {
         return nextId;
     }
 
-    /** The highest id that the application has seen. */
+    /** The highest id delivered to the application. */
     long shownTo() {
         return shownTo;
     }

@@ -3,12 +3,12 @@ package io.epona.jms.receive;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.MessageDecoder;
 
-/** A delivered message, as it came. Guarded by the session's lock, apart from what never changes. */
+/** A message as the broker delivered it, still encoded. Mutable fields are guarded by the session lock. */
 public final class Delivery {
-    /** Priorities go from 0 to one less. */
+    /** The number of priority levels. */
     static final int PRIORITIES = 10;
 
-    /** Where an encoded message has its priority. */
+    /** The offset of the priority in an encoded message. */
     private static final int PRIORITY_AT = Protocol.HEADER_LENGTH + MessageDecoder.priorityEncodingOffset();
 
     private final long id;
@@ -31,7 +31,7 @@ public final class Delivery {
         this.message = message;
     }
 
-    /** The same message as a delivery of another consumer, which takes its place. */
+    /** Moves the message into a new delivery for another consumer. */
     Delivery renumbered(long newId) {
         Delivery delivery = new Delivery(newId, messageNumber, deliveryCount, isPersistent, takeMessage());
         delivery.setGroup(isInGroup, isFirstInGroup);
@@ -39,9 +39,9 @@ public final class Delivery {
     }
 
     /**
-     * Says whether the message belongs to a group; to be called before others see the delivery.
+     * Sets the message group flags; call this before the delivery is shared.
      *
-     * @param isFirst whether it is the first one of it that the consumer gets
+     * @param isFirst whether it is the first message of its group for this consumer
      */
     public void setGroup(boolean inGroup, boolean isFirst) {
         isInGroup = inGroup;
@@ -52,12 +52,12 @@ public final class Delivery {
         return isInGroup;
     }
 
-    /** Whether the message is the first of its group that the consumer gets. */
+    /** Whether it is the first message of its group for this consumer. */
     public boolean isFirstInGroup() {
         return isFirstInGroup;
     }
 
-    /** Numbers the deliveries of a consumer: 1, 2, 3… */
+    /** Sequential per consumer, starting at 1. */
     public long id() {
         return id;
     }
@@ -75,27 +75,27 @@ public final class Delivery {
         return isPersistent;
     }
 
-    /** That of the message: of those that wait, the highest is shown first. */
+    /** The message's priority; prefetched messages with the highest are delivered first. */
     int priority() {
         return Math.min(priority & 0xff, PRIORITIES - 1);
     }
 
-    /** It is to be shown when its turn comes: an older broker cannot take back what would be passed over. */
+    /** Keeps the message in arrival order, because an older broker cannot take back overtaken deliveries. */
     void ignorePriority() {
         priority = 0;
     }
 
-    /** Of the encoded message. */
+    /** The size of the encoded message. */
     int length() {
         return length;
     }
 
-    /** The encoded message, which stays here. */
+    /** Returns the encoded message, which this delivery keeps. */
     public byte[] message() {
         return message;
     }
 
-    /** The encoded message, which belongs to the caller from now on; to be called once. */
+    /** Transfers ownership of the encoded message to the caller; call at most once. */
     public byte[] takeMessage() {
         byte[] taken = message;
         message = null;

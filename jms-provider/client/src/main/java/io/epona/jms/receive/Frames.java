@@ -22,9 +22,9 @@ import io.epona.protocol.wire.UnsubscribeEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The frames of sessions and consumers, apart from those of the hot path, which {@link FrameWriter} has. */
+/** Encodes session and consumer frames. Those of the hot path are in {@link FrameWriter}. */
 public final class Frames {
-    /** No fixed part of a frame, with the lengths of its groups and texts, is longer. */
+    /** Upper bound on the fixed part of a frame, including group headers and the length prefixes of strings. */
     private static final int FIXED_LENGTH = 128;
 
     private static final int RANGE_LENGTH = AcknowledgeEncoder.RangesEncoder.sbeBlockLength();
@@ -35,7 +35,7 @@ public final class Frames {
 
     private Frames() {}
 
-    /** @param sendTimeoutMs how long a message may wait for its destination; 0 for no limit */
+    /** @param sendTimeoutMs how long the broker may hold a send under backpressure; 0 for no limit */
     public static Frame openSession(int request, int session, long producerId, int sendTimeoutMs) {
         return new Frame(FIXED_LENGTH, (buffer, offset, header) -> {
             OpenSessionEncoder open = new OpenSessionEncoder().wrapAndApplyHeader(buffer, offset, header);
@@ -55,8 +55,8 @@ public final class Frames {
     /**
      * Opens a consumer.
      *
-     * @param priority of the consumer, not of messages
-     * @param held the first of what it holds; {@link #heldMore} names what comes behind that
+     * @param priority the consumer's priority, not a message's
+     * @param held the first batch of deliveries to reclaim; {@link #heldMore} lists the rest
      */
     static Frame openConsumer(
             int request,
@@ -100,7 +100,7 @@ public final class Frames {
         });
     }
 
-    /** Names more of what a consumer holds that is being opened. */
+    /** Lists further deliveries that a consumer reclaims while it is being reopened. */
     static Frame heldMore(int consumer, HeldDeliveries.Piece held) {
         return new Frame(FIXED_LENGTH + HELD_LENGTH * held.count(), (buffer, offset, header) -> {
             HeldMoreEncoder more = new HeldMoreEncoder().wrapAndApplyHeader(buffer, offset, header);
@@ -143,7 +143,7 @@ public final class Frames {
         });
     }
 
-    /** The deliveries that it names are those chosen at the time of encoding. */
+    /** The deliveries are chosen each time the frame is encoded. */
     static Frame load(int request, Load load) {
         int maxLength = FIXED_LENGTH + LOADED_LENGTH * load.limit();
         return new Frame(maxLength, (buffer, offset, header) -> {
@@ -161,7 +161,7 @@ public final class Frames {
         });
     }
 
-    /** The place that it says to go on from is that at the time of encoding. */
+    /** The cursor is read each time the frame is encoded. */
     static Frame browse(int request, int session, QueueSnapshot snapshot, int messages, int bytes) {
         byte[] selector = snapshot.selector().getBytes(StandardCharsets.UTF_8);
         return new Frame(FIXED_LENGTH + Protocol.MAX_NAME_LENGTH + selector.length, (buffer, offset, header) -> {

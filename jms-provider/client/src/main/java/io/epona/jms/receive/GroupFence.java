@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps prefetched messages from overtaking an earlier message of their group that an undecided branch has consumed.
+ * Keeps prefetched messages from overtaking an earlier message of their group that an undecided XA branch has consumed.
  *
- * <p>The broker holds such a group back, but cannot recall what it has sent. So if the application asks for a message before the
- * branch has committed, the session first returns all that it has prefetched, and gets again what the broker may deliver. With one
- * transaction after the other that never happens. Guarded by the session's lock.
+ * <p>The broker holds such a group back, but cannot recall what it has already sent. So if the application receives
+ * before the branch has committed, the session first returns its prefetched messages and fetches again. That never
+ * happens if transactions run one after the other. Guarded by the session lock.
  */
 public final class GroupFence {
     /** Branches that may have consumed the predecessor of a message that is prefetched or on its way. */
@@ -19,7 +19,7 @@ public final class GroupFence {
     /** How many consumers have yet to return what they have prefetched. */
     private int drainingCount;
 
-    /** The session does not work on a branch any more that has consumed these deliveries. */
+    /** Called when the session leaves a branch that has consumed these deliveries. */
     public void raise(BranchXid xid, List<AckRange> consumed) {
         for (AckRange range : consumed) {
             if (range.consumer().prefetch().hasGroups()) {
@@ -29,12 +29,12 @@ public final class GroupFence {
         }
     }
 
-    /** Nothing of the branch comes back. */
+    /** A committed branch requeues nothing, so it no longer needs the fence. */
     public void onCommitted(BranchXid xid) {
         undecided.remove(xid);
     }
 
-    /** Whether prefetched messages must not be shown. */
+    /** Whether prefetched messages must not be delivered to the application. */
     boolean isUp() {
         return drainingCount > 0 || !undecided.isEmpty();
     }
@@ -44,7 +44,7 @@ public final class GroupFence {
         return drainingCount > 0;
     }
 
-    /** All that was prefetched so far goes back to the broker. */
+    /** Called when everything prefetched so far is being returned to the broker. */
     void lower() {
         undecided.clear();
     }

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-/** What a consumer holds at one time, in order of delivery id, to be named to a broker in one frame or in several. */
+/** A snapshot of the deliveries that a consumer reclaims on a resume, in id order. It is sent in one or more frames. */
 final class HeldDeliveries {
     static final HeldDeliveries NONE = new HeldDeliveries(0);
 
@@ -35,24 +35,22 @@ final class HeldDeliveries {
         return messageNumbers[index];
     }
 
-    /** Some of them, from one index to another, which is not included. */
+    /** The deliveries from index {@code from} up to, but excluding, {@code to}. */
     record Piece(HeldDeliveries all, int from, int to) {
         int count() {
             return to - from;
         }
 
-        /** How many come behind it. */
+        /** The number of deliveries after this batch. */
         int countBehind() {
             return all.count() - to;
         }
 
-        /** The next so many. */
         Piece next(int limit) {
             return new Piece(all, to, Math.min(to + limit, all.count()));
         }
     }
 
-    /** The first so many. */
     Piece first(int limit) {
         return new Piece(this, 0, Math.min(limit, count));
     }

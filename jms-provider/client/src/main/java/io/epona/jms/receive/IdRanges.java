@@ -6,7 +6,7 @@ import java.util.Arrays;
 final class IdRanges {
     private static final int INITIAL_CAPACITY = 8;
 
-    /** The first and the last id of each but the last; null as long as there is one at most, as mostly. */
+    /** The bounds of all ranges except the last; null in the common case of at most one range. */
     private long[] former;
 
     /** The last range. */
@@ -16,9 +16,9 @@ final class IdRanges {
     private int count;
 
     /**
-     * Adds an id, to the last range if possible.
+     * Adds an id, extending the last range if possible.
      *
-     * @param spansGap whether nothing between that range and the id matters
+     * @param spansGap whether the range may also cover the ids in between
      */
     void add(long id, boolean spansGap) {
         if (count > 0) {

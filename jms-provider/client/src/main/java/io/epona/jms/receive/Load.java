@@ -4,8 +4,8 @@ import io.epona.jms.session.SessionRequests;
 import java.util.List;
 
 /**
- * Deliveries of a connection consumer on their way to a session. They are the source's until the broker has answered, so
- * that a resume in between finds them there. Guarded by the lock of the source's session.
+ * A request to move deliveries from a connection consumer to a server session. They belong to the source until the
+ * broker responds, so that a resume in between finds them there. Guarded by the lock of the source's session.
  */
 final class Load {
     private final ClientConsumer source;
@@ -16,10 +16,10 @@ final class Load {
     private SessionRequests.Request request;
 
     /**
-     * Deliveries that are yet to be chosen.
+     * Creates a request whose deliveries are chosen later.
      *
-     * @param session the number of the one that gets them
-     * @param consumer the number that they get there
+     * @param session the number of the target session
+     * @param consumer the consumer number that the deliveries get there
      */
     Load(ClientConsumer source, int session, int consumer, int limit) {
         this.source = source;
@@ -44,7 +44,10 @@ final class Load {
         return limit;
     }
 
-    /** Chooses what waits now, again if a request that was not answered is repeated: some may be others' since. */
+    /**
+     * Chooses among the prefetched deliveries. A resent request chooses again, since some may have gone to other
+     * consumers.
+     */
     List<Delivery> choose() {
         chosen = source.deliveries().firstWaiting(limit);
         return chosen;

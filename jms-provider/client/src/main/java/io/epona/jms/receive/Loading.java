@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Moves what a consumer of this session has received to other sessions of the connection, which show and settle it. Any
- * thread.
+ * Moves the prefetched deliveries of a connection consumer to server sessions of the same connection, which deliver and
+ * settle them. Any thread.
  *
- * <p>Locks this session's monitor first and then, on the event loop, the target's; nothing may lock them the other way
- * round.
+ * <p>Lock order: this session's monitor first and then, on the event loop, the target's.
  */
 public final class Loading {
     private final SessionContext context;
@@ -37,7 +36,7 @@ public final class Loading {
         this.flow = flow;
     }
 
-    /** Whether there is something to load at this time. Lock held. */
+    /** Whether there are messages to load now. Lock held. */
     public boolean isDue(ClientConsumer source) {
         assert monitor.isHeld();
         if (!context.phase().isLinked() || !flow.mayShow(source)) {
@@ -49,7 +48,7 @@ public final class Loading {
         return true;
     }
 
-    /** As {@link #isDue}, which takes the lock. */
+    /** Like {@link #isDue}, but takes the lock. */
     public boolean isDueNow(ClientConsumer source) {
         monitor.lock();
         try {
@@ -60,12 +59,12 @@ public final class Loading {
     }
 
     /**
-     * Loads what waits into another session. Blocks until the broker has moved it, over an outage too, until the connection
-     * fails.
+     * Loads prefetched messages into another session. Blocks, through outages too, until the broker has moved them or
+     * the connection fails.
      *
-     * @param limit number of messages
-     * @param onLoaded gets them, with the target's lock held; is not called if there are none after all
-     * @return whether there were some
+     * @param limit the maximum number of messages
+     * @param onLoaded receives them, with the target's lock held; not called if there are none
+     * @return whether any were loaded
      */
     public boolean load(ClientConsumer source, Receiving target, int limit, Consumer<ClientConsumer> onLoaded)
             throws JMSException {
@@ -83,7 +82,9 @@ public final class Loading {
         }
     }
 
-    /** In one turn of the event loop with the answer, so that no resume sees the deliveries at both places or at none. */
+    /**
+     * Runs in the same event loop task as the response, so that a resume sees the deliveries in exactly one session.
+     */
     private void onAnswered(Load load, Receiving target, Consumer<ClientConsumer> onLoaded) {
         List<Delivery> moved = load.chosen();
         if (load.request().refusal() == null && !moved.isEmpty()) {

@@ -5,8 +5,9 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 
 /**
- * How much a consumer has the broker send ahead: what was used up is granted again half by half. With one message at most, it
- * is granted when somebody asks for it, so that no message waits here behind one that is being worked on. Session's lock.
+ * The prefetch credit of a consumer, which is replenished whenever half of it is used. With a prefetch of 0 or 1,
+ * credit is granted on demand, so that no message waits here while another is being processed. Guarded by the session
+ * lock.
  */
 final class Prefetch {
     private final int messages;
@@ -14,9 +15,9 @@ final class Prefetch {
     private int usedMessages;
     private long usedBytes;
     private boolean isGranted;
-    /** Whether messages come that belong to groups. */
+    /** Whether the consumer has received grouped messages. */
     private boolean hasGroups;
-    /** Up to where the application had seen messages when the broker was told that it waits for more. */
+    /** The highest delivered id at the last {@link #starve} notification. */
     private long starvedAt;
 
     Prefetch(EponaUri uri) {
@@ -24,7 +25,7 @@ final class Prefetch {
         bytes = uri.option(UriOption.PREFETCH_BYTES);
     }
 
-    /** Fills up a credit that stands at zero, less what waits here already. */
+    /** Grants full credit, minus what is already prefetched. The credit must be zero. */
     void grantAll(ClientConsumer consumer, FrameWriter writer) {
         boolean isIdle = consumer.deliveries().shownTo() == 0;
         usedMessages = 0;
@@ -42,7 +43,7 @@ final class Prefetch {
         }
     }
 
-    /** As {@link Deliveries#fetch}. */
+    /** See {@link Deliveries#fetch}. */
     int fetch() {
         return usedMessages;
     }
@@ -51,7 +52,7 @@ final class Prefetch {
         return messages <= 1;
     }
 
-    /** Whether nothing is to come unless somebody asks. */
+    /** Whether prefetch is off, so that messages are fetched only on demand. */
     boolean isNone() {
         return messages == 0;
     }
@@ -66,14 +67,13 @@ final class Prefetch {
         return hasGroups;
     }
 
-    /** Some that come belong to groups. */
     void expectGroups() {
         hasGroups = true;
     }
 
     /**
-     * Somebody waits for a message and has yet to settle others: the broker, which may keep back what belongs to their groups
-     * until they are settled, must not do so any longer.
+     * Tells the broker that the application waits for a message while it has unacknowledged ones. The broker may be
+     * holding back their groups until they are settled, and must stop doing so.
      */
     void starve(ClientConsumer consumer, FrameWriter writer) {
         Deliveries deliveries = consumer.deliveries();
@@ -94,14 +94,14 @@ final class Prefetch {
         usedBytes += delivery.length();
     }
 
-    /** Somebody wants a message, and none is here. */
+    /** Requests one message on demand, because the application wants one and none is prefetched. */
     void ask(int consumer, FrameWriter writer) {
         if (isOnDemand() && isGranted && usedMessages > 0) {
             grant(consumer, 1, writer);
         }
     }
 
-    /** Grants what was used up, if that is worth a frame. */
+    /** Grants the used credit again once half of it is used. */
     void replenish(int consumer, FrameWriter writer) {
         if (!isOnDemand() && isGranted && (usedMessages * 2L >= messages || usedBytes * 2 >= bytes)) {
             grant(consumer, usedMessages, writer);

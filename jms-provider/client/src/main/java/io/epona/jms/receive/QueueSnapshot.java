@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The messages of a queue at one time, fetched a few at a time: what has come of them, and where to go on. Guarded by the
- * session's lock.
+ * A browser's snapshot of a queue, fetched in batches: the messages received so far and the cursor. Guarded by the
+ * session lock.
  */
 public final class QueueSnapshot {
     private static final int HIGHEST_PRIORITY = 9;
@@ -14,7 +14,7 @@ public final class QueueSnapshot {
     private final String queue;
     private final String selector;
     private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
-    /** What has come of an answer that is not complete; if the link is lost it comes again. */
+    /** The messages of an incomplete response, which the broker resends if the link is lost. */
     private final Map<Long, Delivery> arriving = new LinkedHashMap<>();
 
     private long lastMessage;
@@ -35,12 +35,12 @@ public final class QueueSnapshot {
         return selector;
     }
 
-    /** The number of its last message, 0 before it is taken. */
+    /** The number of the snapshot's last message, 0 before it is taken. */
     long lastMessage() {
         return lastMessage;
     }
 
-    /** Where to go on: behind the message of this number and {@link #priority()}. */
+    /** The cursor: the next batch starts after the message with this number and {@link #priority()}. */
     long afterMessage() {
         return afterMessage;
     }
@@ -53,7 +53,7 @@ public final class QueueSnapshot {
         arriving.putIfAbsent(message.messageNumber(), message);
     }
 
-    /** All messages of an answer have come, up to a place. */
+    /** Completes a batch and advances the cursor. */
     void onAnswered(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast) {
         waiting.addAll(arriving.values());
         arriving.clear();
@@ -68,7 +68,7 @@ public final class QueueSnapshot {
         return isComplete;
     }
 
-    /** The next message of those that were fetched, null if there is none. */
+    /** Returns the next fetched message, null if there is none. */
     Delivery poll() {
         return waiting.poll();
     }

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What the consumers of a session do. Any thread; methods that block say so and take the lock themselves. */
+/**
+ * The receive path of a session: buffers deliveries from the broker, passes them to the application, replenishes credit
+ * and acknowledges. Any thread; each method says whether it takes the session lock or expects it held.
+ */
 public final class Receiving implements ConsumerEvents {
-    /** DUPS_OK acknowledgements gather up to this number. */
+    /** The batch size of DUPS_OK acknowledgements. */
     private static final int LAZY_BATCH_COUNT = 64;
-    /** With more acknowledgements unconfirmed no credit is granted: all of them must be named on a resume. */
+    /** Above this many unconfirmed acknowledgements no credit is granted, since a resume must list them all. */
     private static final int UNCONFIRMED_LIMIT = Protocol.MAX_IN_FLIGHT / 2;
 
     private final SessionContext context;
@@ -70,7 +73,7 @@ public final class Receiving implements ConsumerEvents {
         return context.number();
     }
 
-    /** Lets messages be shown to the application, or not. Takes the lock. */
+    /** Starts or stops delivery to the application. Takes the lock. */
     public void setStarted(boolean isStarted) {
         monitor.lock();
         try {
@@ -84,24 +87,24 @@ public final class Receiving implements ConsumerEvents {
         }
     }
 
-    /** Has listeners and receivers look for messages: there may be some that they were not to see until now. Lock held. */
+    /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
     public void offer() {
         assert monitor.isHeld();
         consumers.all().forEach(ClientConsumer::arrived);
         monitor.signalArrival();
     }
 
-    /** Whether messages may be shown to the application. Lock held. */
+    /** Whether delivery to the application is started. Lock held. */
     public boolean isStarted() {
         assert monitor.isHeld();
         return flow.isStarted();
     }
 
     /**
-     * Shows the next message to the application; null if there is none now. Lock held.
+     * Takes the next delivery for the application; null if there is none now. Lock held.
      *
      * @param mayFetch false if the caller will not wait for a message that is fetched on demand
-     * @throws JMSException if the connection, or this consumer, has failed for good
+     * @throws JMSException if the connection or this consumer has failed permanently
      */
     public Delivery next(ClientConsumer consumer, boolean mayFetch) throws JMSException {
         assert monitor.isHeld();
@@ -128,10 +131,10 @@ public final class Receiving implements ConsumerEvents {
     }
 
     /**
-     * A receiver gives up: has the broker send what there is for it at this time, if that may not be here yet. To be followed
-     * by {@link #next}. Blocks for a round trip, as long as there is a link and the broker is responsive. Lock held.
+     * Before a receive returns null, polls the broker for messages that may not have arrived yet. Call {@link #next}
+     * afterwards. Blocks for a round trip, as long as the broker is connected and responsive. Lock held.
      *
-     * @param hasNotWaited whether the receiver has left the broker no time
+     * @param hasNotWaited whether the receive had no timeout to wait for, as in {@code receiveNoWait}
      */
     public void lookLast(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
         assert monitor.isHeld();
@@ -160,12 +163,12 @@ public final class Receiving implements ConsumerEvents {
         } else if (limit.hasRequestTimedOut()) {
             // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
             throw JmsErrors.of(
-                    ErrorCode.OUTCOME_UNKNOWN, "no answer in time: look for messages waitedMs=" + limit.elapsedMs());
+                    ErrorCode.OUTCOME_UNKNOWN, "no response in time: poll for messages waitedMs=" + limit.elapsedMs());
         }
         WaitTimeouts.warn("lookForMessages", limit.elapsedMs());
     }
 
-    /** These deliveries are another session's from now on. Lock held. */
+    /** Removes deliveries that have moved to another session. Lock held. */
     void moveAway(ClientConsumer source, List<Delivery> moved) {
         assert monitor.isHeld();
         source.deliveries().moveAway(moved);
@@ -175,7 +178,7 @@ public final class Receiving implements ConsumerEvents {
         }
     }
 
-    /** What was another session's is this one's from now on; nothing if this one was closed meanwhile. Takes the lock. */
+    /** Adopts deliveries from another session; does nothing if this one was closed meanwhile. Takes the lock. */
     void take(Load load, Consumer<ClientConsumer> onLoaded) {
         monitor.lock();
         try {
@@ -198,22 +201,22 @@ public final class Receiving implements ConsumerEvents {
         }
     }
 
-    /** Whether the application has yet to see something that was loaded. Lock held. */
+    /** Whether any loaded message has yet to be delivered to the application. Lock held. */
     public boolean hasLoaded() {
         assert monitor.isHeld();
         return consumers.all().stream().anyMatch(each -> each.isLoaded() && hasLoaded(each));
     }
 
-    /** Whether the application has yet to see some of what was loaded. Lock held. */
+    /** Whether this load has messages yet to be delivered to the application. Lock held. */
     public boolean hasLoaded(ClientConsumer loaded) {
         assert monitor.isHeld();
         return loaded.deliveries().hasWaiting();
     }
 
     /**
-     * Shows the next message of what was loaded; null if it has to wait. Lock held.
+     * Takes the next loaded delivery; null if it cannot be delivered yet. Lock held.
      *
-     * @throws JMSException if the connection has failed for good
+     * @throws JMSException if the connection has failed permanently
      */
     public Delivery nextLoaded(ClientConsumer loaded) throws JMSException {
         assert monitor.isHeld();
@@ -221,7 +224,7 @@ public final class Receiving implements ConsumerEvents {
         return flow.mayShowLoaded(loaded) ? loaded.deliveries().show() : null;
     }
 
-    /** What was acknowledged lazily is acknowledged now: nothing more may come for a while. Lock held. */
+    /** Flushes the batched DUPS_OK acknowledgements, since no more may follow for a while. Lock held. */
     public void endBatch() {
         assert monitor.isHeld();
         if (lazyCount > 0) {
@@ -229,7 +232,7 @@ public final class Receiving implements ConsumerEvents {
         }
     }
 
-    /** Whether the consumer was lost for good while its connection lives. Lock held. */
+    /** Whether the consumer has failed permanently although its connection has not. Lock held. */
     public boolean hasFailed(ClientConsumer consumer) {
         assert monitor.isHeld();
         return consumer.failure() != null;
@@ -242,8 +245,8 @@ public final class Receiving implements ConsumerEvents {
     }
 
     /**
-     * The delivery that was shown last has expired, and the application is not to see it: says so to the broker, which does
-     * with it what it does with any message that expires. Lock held.
+     * Reports to the broker that the delivery just taken has expired and is withheld from the application. The broker
+     * treats it like any expired message. Lock held.
      */
     public void expire(ClientConsumer consumer, Delivery delivery) {
         assert monitor.isHeld();
@@ -251,14 +254,14 @@ public final class Receiving implements ConsumerEvents {
         context.writer().expired(consumer.number(), delivery.id());
     }
 
-    /** Acknowledges a delivery, without waiting; nothing if it was given back. Lock held. */
+    /** Acknowledges a delivery without waiting; does nothing if it was requeued. Lock held. */
     public void acknowledge(ClientConsumer consumer, Delivery delivery) {
         assert monitor.isHeld();
         consumers.acknowledge(consumer, delivery.id());
         schedule();
     }
 
-    /** As {@link #acknowledge}, many at once. Lock held. */
+    /** Like {@link #acknowledge}, but in batches. Lock held. */
     public void acknowledgeLazily(ClientConsumer consumer, Delivery delivery) {
         assert monitor.isHeld();
         consumers.acknowledge(consumer, delivery.id());
@@ -272,7 +275,7 @@ public final class Receiving implements ConsumerEvents {
         acknowledgements.schedule();
     }
 
-    /** Acknowledges one delivery alone, without waiting; nothing if it was given back. Lock held. */
+    /** Acknowledges only this delivery, without waiting; does nothing if it was requeued. Lock held. */
     public void acknowledgeOnly(ClientConsumer consumer, Delivery delivery) {
         assert monitor.isHeld();
         if (consumer.deliveries().acknowledgeAlone(delivery.id())) {
@@ -280,7 +283,7 @@ public final class Receiving implements ConsumerEvents {
         }
     }
 
-    // Events of the event loop, which take the lock
+    // Called by the event loop; these methods take the lock
 
     @Override
     public void onDeliveries(Arrivals arrivals, int from, int to) {
@@ -316,7 +319,7 @@ public final class Receiving implements ConsumerEvents {
         try {
             opening.onRefused(consumer, refused);
             if (hasHoldEnded) {
-                // Somebody may have seen what the application has not: it comes again, and says so.
+                // Another consumer may have seen the prefetched messages, so they must be redelivered and flagged.
                 consumers.giveBackWaiting(consumer);
             }
             requests.answer(request, null);

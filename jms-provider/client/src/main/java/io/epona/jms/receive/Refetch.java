@@ -4,7 +4,10 @@ import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionRequests;
 import jakarta.jms.JMSException;
 
-/** Takes a session past its {@link GroupFence}: its consumers return what they have prefetched, and fetch again. Session's lock. */
+/**
+ * Clears a session's {@link GroupFence}: its consumers return their prefetched messages and fetch again. Guarded by the
+ * session lock.
+ */
 final class Refetch {
     private final SessionContext context;
     private final Consumers consumers;
@@ -21,8 +24,8 @@ final class Refetch {
     }
 
     /**
-     * Begins if only the fence keeps a consumer from showing messages; does not block. Credit ends first: otherwise the broker
-     * would send the returned messages again among later ones that are still on their way.
+     * Starts a refetch if only the fence blocks the consumer; does not block. Credit is revoked first, or the broker
+     * would resend the returned messages among later ones that are still in transit.
      */
     void beginIfFenced(ClientConsumer asking) {
         if (!fence.isUp() || fence.isDraining() || !flow.isFlowing(asking)) {
@@ -50,7 +53,7 @@ final class Refetch {
         }
     }
 
-    /** Blocks until a refetch that is under way has ended, as long as there is a link; returns whether there was one. */
+    /** Blocks until a running refetch ends or the link is lost; returns whether one was running. */
     boolean await() throws JMSException {
         if (!fence.isDraining()) {
             return false;

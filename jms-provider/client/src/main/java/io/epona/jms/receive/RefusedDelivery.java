@@ -1,12 +1,11 @@
 package io.epona.jms.receive;
 
 /**
- * A message that the application has seen and others may have now.
+ * A delivery that the application has received and that may have gone to another consumer during an outage.
  *
- * @param wasAcknowledged whether the application had done with it
+ * @param wasAcknowledged whether the application had acknowledged it
  */
 public record RefusedDelivery(ClientConsumer consumer, long id, boolean wasAcknowledged) {
-    /** Whether it is one of these. */
     public boolean isIn(AckRange range) {
         return range.consumer() == consumer && range.from() <= id && id <= range.to();
     }

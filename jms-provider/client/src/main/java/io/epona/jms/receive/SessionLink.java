@@ -5,7 +5,7 @@ import io.epona.jms.session.Failure;
 import jakarta.jms.JMSException;
 import javax.transaction.xa.XAException;
 
-/** The connection of a session, as its parts need it. Thread-safe. */
+/** The operations of a connection that the components of a session need. Thread-safe. */
 public interface SessionLink {
     /** Returns the number of a new consumer. */
     int nextConsumer();
@@ -13,30 +13,30 @@ public interface SessionLink {
     /** Returns the number of a new request of a session. */
     int addRequest(int session);
 
-    /** Has what the broker says of a consumer go there. */
+    /** Routes the broker's frames for this consumer to it. */
     void add(ClientConsumer consumer);
 
-    /** What comes for the consumer is of no interest any more. */
+    /** Stops routing frames to the consumer. */
     void remove(ClientConsumer consumer);
 
     /** Whether a session has not been removed. */
     boolean isOpen(int session);
 
-    /** Forgets a session; on a resume that is under way nobody waits for it any more. */
+    /** Removes a session; a resume in progress stops waiting for it. */
     void remove(int session);
 
-    /** The version of the protocol that is spoken with the broker of the present or the last link. */
+    /** The protocol version negotiated on the current or last link. */
     int protocolVersion();
 
-    /** Whether the broker of the present or the last link may refuse sends for lack of a right. */
+    /** Whether the broker of the current or last link checks permissions on sends. */
     boolean checksSends();
 
-    /** For something that is closed now. */
+    /** Returns the deadline for a close that starts now. */
     CloseLimit closeLimit();
 
-    /** Something is lost for good that nobody waits for. */
+    /** Reports a permanent failure that no caller is waiting for. */
     void report(Failure failure);
 
-    /** After which time the broker rolls back a branch without one of its own, in ms; 0 if it does not say. Blocks. */
+    /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     long askBranchTimeoutMs() throws JMSException, XAException;
 }

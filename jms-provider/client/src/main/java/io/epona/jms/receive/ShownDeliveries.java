@@ -4,32 +4,38 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 
 /**
- * Deliveries that an application was shown and the broker has not confirmed as acknowledged, in order of their ids, in 16
- * bytes each: a transaction may consume millions. A ring; one that is taken from the middle leaves a hole that goes when its
- * turn comes. Guarded by the session's lock.
+ * The deliveries that the application has received and whose acknowledgement the broker has not confirmed, in id order.
+ * Each takes 16 bytes, since a transaction may consume millions. It is a ring buffer; removal from the middle leaves a
+ * hole, which is reclaimed when it reaches either end. Guarded by the session lock.
  */
 final class ShownDeliveries {
     /** A power of two; a session may have thousands of consumers. */
     private static final int INITIAL_CAPACITY = 2;
-    /** What is larger is given up when nothing is left. */
+    /** A larger ring is released when it becomes empty. */
     private static final int IDLE_CAPACITY = 64 * 1024;
 
     private static final long HOLE = -1;
-    /** Marks, as the highest bit of its number, a message that does not outlive the broker; alone, one that is gone. */
+    /**
+     * Flag in the message number for a non-persistent message. With number 0 it marks a message lost in a broker
+     * restart.
+     */
     private static final long VOLATILE = Long.MIN_VALUE;
-    /** Marks, as the next bit, what is acknowledged. Message numbers are microseconds, and need neither. */
+    /** Flag for an acknowledged delivery. Message numbers are microsecond timestamps, which use neither flag bit. */
     private static final long ACKNOWLEDGED = 1L << 62;
 
-    /** Of each slot the id and the number of the message, side by side so that the processor fetches them together. */
+    /** Pairs of delivery id and message number, adjacent so that they share a cache line. */
     private long[] slots = new long[2 * INITIAL_CAPACITY];
-    /** The number of the first and of the next slot, neither a hole; a slot's place is its number modulo the capacity. */
+    /**
+     * The sequence of the first slot; neither the first nor the last slot is a hole. A slot's index is its sequence
+     * modulo the capacity.
+     */
     private long head;
 
     private long tail;
     private int count;
     private int unacknowledgedCount;
 
-    /** Shown each delivery, in order. */
+    /** Visits each delivery in id order. */
     @FunctionalInterface
     interface Visitor {
         void onDelivery(long id, long messageNumber);
@@ -52,20 +58,20 @@ final class ShownDeliveries {
         return unacknowledgedCount;
     }
 
-    /** There must be one. */
+    /** The ring must not be empty. */
     long firstId() {
         return slots[at(head)];
     }
 
-    /** There must be one. */
+    /** The ring must not be empty. */
     long lastId() {
         return slots[at(tail - 1)];
     }
 
     /**
-     * Adds one, at its end mostly: a message of a high priority may have been shown before others that came earlier.
+     * Inserts a delivery in id order. That is usually at the end, unless a high-priority message has overtaken it.
      *
-     * @param isPersistent whether the message outlives the broker
+     * @param isPersistent whether the message survives a broker restart
      */
     void add(long id, long messageNumber, boolean isPersistent) {
         if (2 * (tail - head) == slots.length) {
@@ -86,15 +92,15 @@ final class ShownDeliveries {
         return find(id) >= 0;
     }
 
-    /** Its place, negative if it is not there. */
+    /** Returns the array index of the delivery, negative if it is absent. */
     private int find(long id) {
-        // Mostly the last one is meant.
+        // The last delivery is the common case.
         long slot = tail > head && slots[at(tail - 1)] == id ? tail - 1 : firstNotBefore(id);
         boolean isThere = slot < tail && slots[at(slot)] == id && slots[at(slot) + 1] != HOLE;
         return isThere ? at(slot) : -1;
     }
 
-    /** Whether it is there and was acknowledged. */
+    /** False if the delivery is absent. */
     boolean isAcknowledged(long id) {
         int at = find(id);
         return at >= 0 && isAcknowledgedAt(at);
@@ -104,7 +110,7 @@ final class ShownDeliveries {
         return (slots[at + 1] & ACKNOWLEDGED) != 0;
     }
 
-    /** Marks one as acknowledged; false if it is not there or was so before. */
+    /** Marks a delivery as acknowledged; returns false if it is absent or already acknowledged. */
     boolean acknowledge(long id) {
         int at = find(id);
         if (at < 0 || isAcknowledgedAt(at)) {
@@ -115,7 +121,7 @@ final class ShownDeliveries {
         return true;
     }
 
-    /** Marks all as acknowledged and shows those that were not, in order. */
+    /** Marks all deliveries as acknowledged, and reports the newly acknowledged ids in order. */
     void acknowledgeAll(LongConsumer onAcknowledged) {
         for (long slot = head; slot < tail && unacknowledgedCount > 0; slot++) {
             int at = at(slot);
@@ -127,7 +133,6 @@ final class ShownDeliveries {
         }
     }
 
-    /** Takes out those that are not acknowledged. */
     void removeUnacknowledged() {
         for (long slot = head; slot < tail && unacknowledgedCount > 0; slot++) {
             if (!isAcknowledgedAt(at(slot))) {
@@ -146,9 +151,9 @@ final class ShownDeliveries {
     }
 
     /**
-     * Takes out those from one id to another, both included.
+     * Removes an inclusive range of ids.
      *
-     * @return how many there were
+     * @return the number of deliveries removed
      */
     int remove(long from, long to) {
         int before = count;
@@ -169,7 +174,7 @@ final class ShownDeliveries {
             tail--;
         }
         if (count == 0) {
-            // The same slots come next: among thousands of consumers the processor's caches hold little of each.
+            // Reuse the same slots: with thousands of consumers, little of each stays in the CPU cache.
             head = 0;
             tail = 0;
             if (slots.length > 2 * IDLE_CAPACITY) {
@@ -178,7 +183,7 @@ final class ShownDeliveries {
         }
     }
 
-    /** The broker has lost the messages that do not outlive it, and gives their numbers to others. */
+    /** Clears the numbers of non-persistent messages, which a restarted broker has lost and may reuse. */
     void loseVolatile() {
         for (long slot = head; slot < tail; slot++) {
             int at = at(slot);
@@ -188,7 +193,6 @@ final class ShownDeliveries {
         }
     }
 
-    /** Shows the ids of all. */
     void forEachId(LongConsumer visitor) {
         for (long slot = head; slot < tail; slot++) {
             if (slots[at(slot) + 1] != HOLE) {
@@ -197,7 +201,7 @@ final class ShownDeliveries {
         }
     }
 
-    /** Shows those whose messages the broker may have. */
+    /** Visits the deliveries whose messages the broker may still have. */
     void forEach(Visitor visitor) {
         for (long slot = head; slot < tail; slot++) {
             int at = at(slot);
@@ -222,12 +226,12 @@ final class ShownDeliveries {
         return low;
     }
 
-    /** Where a slot has its id; its message's number comes next. */
+    /** The array index of a slot's id; the message number follows it. */
     private int at(long slot) {
         return 2 * (int) slot & (slots.length - 1);
     }
 
-    /** Twice as many slots, the first one at the start. */
+    /** Doubles the capacity and moves the head to index 0. */
     private void grow() {
         int start = at(head);
         long[] grown = Arrays.copyOfRange(slots, start, start + 2 * slots.length);

@@ -5,13 +5,13 @@ import io.epona.protocol.text.Beginning;
 import io.epona.protocol.wire.DestinationKind;
 
 /**
- * What a consumer consumes from.
+ * The queue, topic or subscription that a consumer consumes from.
  *
- * @param destination its name
- * @param subscription the name of the subscription, empty for none
- * @param selector which messages it gets, empty for all
- * @param terms what else there is to say of a subscription to a topic
- * @param isLoading whether what it gets is loaded into several sessions
+ * @param destination the destination's name
+ * @param subscription the subscription's name, empty for none
+ * @param selector the message selector, empty for none
+ * @param terms the options of a topic subscription
+ * @param isLoading whether this is a connection consumer, whose messages are loaded into other sessions
  */
 public record Source(
         DestinationKind kind,
@@ -20,23 +20,23 @@ public record Source(
         String selector,
         SubscriptionTerms terms,
         boolean isLoading) {
-    /** For the session that consumes from it. */
+    /** Creates the source of an ordinary consumer. */
     public Source(
             DestinationKind kind, String destination, String subscription, String selector, SubscriptionTerms terms) {
         this(kind, destination, subscription, selector, terms, false);
     }
 
-    /** The same for a connection consumer. */
+    /** Returns a copy for a connection consumer. */
     public Source loading() {
         return new Source(kind, destination, subscription, selector, terms, true);
     }
 
-    /** The same, but the subscription begins elsewhere. */
+    /** Returns a copy with another start position. */
     public Source from(Beginning beginning) {
         return new Source(kind, destination, subscription, selector, terms.from(beginning), isLoading);
     }
 
-    /** Whether what it consumes from is still there after the broker was started again. */
+    /** Whether the queue or subscription survives a broker restart. */
     boolean outlivesBroker() {
         return terms.isDurable() || kind == DestinationKind.QUEUE && !destination.startsWith(Protocol.TEMPORARY_PREFIX);
     }

@@ -5,10 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * The deliveries of one consumer that the application has not seen: those of higher priority first, of the same priority
- * first come first. Guarded by the session's lock.
- */
+/** The prefetched deliveries of one consumer, ordered by priority and then by arrival. Guarded by the session lock. */
 final class WaitingDeliveries {
     private final WaitingTable table;
     private int first = WaitingTable.NONE;
@@ -16,8 +13,8 @@ final class WaitingDeliveries {
     private int count;
     private long bytes;
     /**
-     * The last one of each priority, once one has overtaken another, until none waits any more; else null. As long as it is
-     * null, all that wait came later than all that were taken.
+     * The last slot of each priority, from the first overtaking until the list is empty; else null. While it is null,
+     * every prefetched delivery arrived after all those already taken.
      */
     private int[] lastByPriority;
 
@@ -43,7 +40,7 @@ final class WaitingDeliveries {
         bytes += delivery.length();
     }
 
-    /** Puts one behind the last of its own or a higher priority. */
+    /** Inserts a slot after the last one of the same or a higher priority. */
     private void overtake(int slot, int priority) {
         if (lastByPriority == null) {
             findLast();
@@ -69,7 +66,7 @@ final class WaitingDeliveries {
         }
     }
 
-    /** Takes the first one; null if there is none. */
+    /** Removes the first delivery; null if there is none. */
     Delivery poll() {
         if (count == 0) {
             return null;
@@ -88,12 +85,11 @@ final class WaitingDeliveries {
         return delivery;
     }
 
-    /** Whether some that wait may have come earlier than others that were taken. */
+    /** Whether some prefetched deliveries may have arrived before others that were already taken. */
     boolean isMixed() {
         return lastByPriority != null;
     }
 
-    /** Keeps those for which this holds. */
     void keepIf(Predicate<Delivery> isKept) {
         boolean wasMixed = isMixed();
         List<Delivery> all = first(count);
@@ -114,7 +110,6 @@ final class WaitingDeliveries {
         }
     }
 
-    /** Keeps the first ones, this many at most. */
     void keepFirst(int limit) {
         if (count > limit) {
             int[] left = {limit};
@@ -122,7 +117,7 @@ final class WaitingDeliveries {
         }
     }
 
-    /** The first ones, this many at most. */
+    /** Returns up to this many deliveries from the head. */
     List<Delivery> first(int limit) {
         List<Delivery> found = new ArrayList<>(Math.min(limit, count));
         for (int slot = first; found.size() < Math.min(limit, count); slot = table.following(slot)) {
@@ -135,7 +130,7 @@ final class WaitingDeliveries {
         return count;
     }
 
-    /** Of the encoded messages. */
+    /** The total size of the encoded messages. */
     long bytes() {
         return bytes;
     }

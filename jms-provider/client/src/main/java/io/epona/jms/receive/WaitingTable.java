@@ -3,9 +3,9 @@ package io.epona.jms.receive;
 import java.util.Arrays;
 
 /**
- * The deliveries that wait in the consumers of a session, which know their own by numbers of slots. A session may have
- * thousands of consumers: if each kept references itself, nearly every message would give the garbage collector another
- * place to look at. Guarded by the session's lock.
+ * Stores the prefetched deliveries of all consumers of a session, which refer to them by slot number. If each of
+ * thousands of consumers held references itself, nearly every message would dirty another card for the garbage
+ * collector to scan. Guarded by the session lock.
  */
 final class WaitingTable {
     /** No slot. */
@@ -13,21 +13,21 @@ final class WaitingTable {
 
     private static final int INITIAL_CAPACITY = 16;
     /**
-     * After so many deliveries their array is replaced, before it gets old: in an old one each reference is work for the garbage
-     * collector.
+     * The array is replaced after this many deliveries, before it is tenured: references stored in old objects cause
+     * work for the garbage collector.
      */
     private static final int FRESH_COUNT = 4_096;
 
     private Delivery[] deliveries = new Delivery[INITIAL_CAPACITY];
     private int addedCount;
-    /** The slot that follows each one, in the list of a consumer or of those that are free. */
+    /** The next slot in a consumer's list or in the free list. */
     private int[] following = new int[INITIAL_CAPACITY];
 
     private int firstFree = NONE;
-    /** From here on slots have never been used. */
+    /** The first slot that has never been used. */
     private int end;
 
-    /** Takes a slot, which nothing follows. */
+    /** Stores a delivery and returns its slot, which has no successor. */
     int add(Delivery delivery) {
         int slot = firstFree;
         if (slot == NONE) {
@@ -60,7 +60,7 @@ final class WaitingTable {
         following[slot] = next;
     }
 
-    /** Gives a slot back. The one that became free last is used first: it is still in the processor's caches. */
+    /** Frees a slot. The most recently freed slot is reused first, since it is still in the CPU cache. */
     void remove(int slot) {
         deliveries[slot] = null;
         following[slot] = firstFree;

@@ -1,4 +1,2 @@
-/**
- * What a session receives: its consumers, the deliveries that they hold, credit and acknowledgements. Not public API.
- */
+/** The receive path of a session: consumers, prefetch, flow control credit and acknowledgements. Not public API. */
 package io.epona.jms.receive;

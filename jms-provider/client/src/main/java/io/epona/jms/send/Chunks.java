@@ -4,15 +4,15 @@ import io.epona.jms.session.Bytes;
 import java.util.ArrayDeque;
 
 /**
- * Memory for what was sent and may be sent again: pieces are taken and given back in about the same order, so a few arrays
- * serve for ever. Guarded by the session's lock.
+ * An arena for copies of messages that may have to be resent. Copies are allocated and released in roughly the same
+ * order, so a few arrays are reused indefinitely. Guarded by the session lock.
  */
 public final class Chunks {
     private static final int CHUNK_LENGTH = 64 * 1024;
-    /** More than these are left to the garbage collector after a burst. */
+    /** Spare arrays beyond this number are left to the garbage collector after a burst. */
     private static final int SPARE_LIMIT = 16;
 
-    /** An array and what of it is in use. */
+    /** An array and its allocation state. */
     static final class Chunk {
         private final byte[] bytes;
         private int end;
@@ -23,7 +23,7 @@ public final class Chunks {
         }
     }
 
-    /** A copy that is kept until it is given back. */
+    /** A copy of a message, valid until it is released. */
     public record Piece(Chunk chunk, int offset, int length) {
         public Bytes bytes() {
             return new Bytes(chunk.bytes, offset, length);

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a session has sent and the broker has not settled, in the order of sending. Persistent sends and commits count the
- * session's sequence up; the sends of a transaction are settled by the commit that ends it. Guarded by the session's lock.
+ * The sends and commits of a session that the broker has not settled, in order. Persistent sends and commits each take
+ * the session's next sequence; transacted sends are settled by their commit. Guarded by the session lock.
  */
 public final class SendLog {
-    /** Why a transaction is rolled back that has consumed a delivery which a resumed broker refuses. */
+    /** The rollback cause when a resumed broker rejects a delivery that the transaction consumed. */
     static final Failure TAKEN_BY_OTHERS = new Failure(
             ErrorCode.TRANSACTION_ROLLED_BACK,
             "a message of the transaction went to another consumer while the connection was lost");
 
-    /** Why a transaction is rolled back whose messages were too long to be kept. */
+    /** The rollback cause when the transaction's messages were too large to keep for replay. */
     static final Failure LOST = new Failure(
             ErrorCode.TRANSACTION_ROLLED_BACK,
             "the connection was lost during a transaction of more than transactionReplayBytes");
@@ -34,27 +34,27 @@ public final class SendLog {
     private long settledTo;
 
     private final long replayLimit;
-    /** Of the current transaction: how many messages, how many bytes, and how many of the messages are kept, all or none. */
+    /** The number of messages in the current transaction. Either all of them are kept or none. */
     private int transactionCount;
 
     private long transactionLength;
     private int keptCount;
 
-    /** @param replayLimit how many bytes of a transaction are kept; of a longer one nothing is */
+    /** @param replayLimit the most bytes of a transaction to keep; nothing is kept of a larger one */
     SendLog(long replayLimit) {
         this.replayLimit = replayLimit;
     }
 
-    /** Keeps a message that is to be confirmed by itself. */
+    /** Keeps a non-transacted message until it is confirmed. */
     Unsettled.Message addSend(Bytes message) {
         long sequence = nextSequence++;
         return add(new Unsettled.Message(sequence, sequence, false, chunks.copyOf(message)));
     }
 
     /**
-     * Counts a message of the current transaction in, and keeps it unless the transaction has become too long for that.
+     * Adds a message to the current transaction, and keeps it unless the transaction exceeds the replay limit.
      *
-     * @return its place among them
+     * @return its index in the transaction, starting at 1
      */
     int addTransacted(Bytes message) {
         boolean isKept = canKeep(message);
@@ -69,17 +69,17 @@ public final class SendLog {
         return transactionCount;
     }
 
-    /** Whether the current transaction could still be sent again if it had this message, too. */
+    /** Whether the current transaction could still be replayed with this message added. */
     boolean canKeep(Bytes message) {
         return isTransactionKept() && transactionLength + message.length() <= replayLimit;
     }
 
-    /** What was added last; there must be something. */
+    /** The most recent entry; the log must not be empty. */
     Unsettled last() {
         return unsettled.getLast();
     }
 
-    /** The length of the messages that are to be confirmed by themselves. */
+    /** The total size of the unconfirmed non-transacted messages. */
     long unconfirmedBytes() {
         long bytes = 0;
         for (Unsettled sent : unsettled) {
@@ -90,7 +90,7 @@ public final class SendLog {
         return bytes;
     }
 
-    /** Whether the current transaction can be sent again. */
+    /** Whether the current transaction can be replayed. */
     boolean isTransactionKept() {
         return keptCount == transactionCount;
     }
@@ -120,7 +120,7 @@ public final class SendLog {
         }
     }
 
-    /** A refusal of something already settled is old news, which a resume may bring. */
+    /** Ignores the rejection of an already settled sequence, which a resume may repeat. */
     public void reject(long sequence, Failure reason) {
         boolean isNews = false;
         for (Iterator<Unsettled> each = unsettled.iterator(); each.hasNext(); ) {
@@ -158,7 +158,7 @@ public final class SendLog {
         keptCount = 0;
     }
 
-    /** The commits that are not settled; the list is the caller's. */
+    /** Returns a new list of the unsettled commits. */
     List<Unsettled.Commit> commits() {
         List<Unsettled.Commit> commits = new ArrayList<>();
         for (Unsettled sent : unsettled) {
@@ -170,8 +170,8 @@ public final class SendLog {
     }
 
     /**
-     * Replaces a commit that cannot take effect any more, and its sends, by an empty one with the same sequence, so that
-     * no number is left out; for the application it is rolled back.
+     * Replaces a commit that can no longer succeed, and its sends, with an empty commit of the same sequence, so that
+     * the sequences have no gap. The application sees a rollback.
      */
     void voidCommit(Unsettled.Commit commit) {
         List<Unsettled> kept = new ArrayList<>();
@@ -193,12 +193,12 @@ public final class SendLog {
         return sequence <= settledTo || rejections.containsKey(sequence);
     }
 
-    /** Why this sequence was refused, null if it was not; to be asked once. */
+    /** Returns and forgets the reason why this sequence was rejected; null if it was not. */
     public Failure takeRejection(long sequence) {
         return rejections.isEmpty() ? null : rejections.remove(sequence);
     }
 
-    /** What has to be sent again, oldest first. */
+    /** Returns the entries to resend, oldest first. */
     ArrayDeque<Unsettled> snapshot() {
         return new ArrayDeque<>(unsettled);
     }

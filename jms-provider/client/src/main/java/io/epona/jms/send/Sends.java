@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** How a session sends: within the broker's credit, and again after a resume. Guarded by the session's lock. */
+/**
+ * Writes the sends and commits of a session within the broker's credit, and resends them after a reconnect. Guarded by
+ * the session lock.
+ */
 public final class Sends {
     /** How many destinations are remembered on a link. */
     private static final int KNOWN_LIMIT = 1_000;
@@ -35,9 +38,9 @@ public final class Sends {
     private boolean isWatched;
     private ArrayDeque<Unsettled> toReplay = new ArrayDeque<>();
     private long creditBytes;
-    /** How much the broker had room for when the session was opened last. */
+    /** The credit that the broker granted when the session was last opened. */
     private long windowBytes;
-    /** How much more may wait here while there is no link. */
+    /** How many more bytes may be buffered while disconnected. */
     private long roomHereBytes;
 
     public Sends(SessionContext context) {
@@ -51,15 +54,15 @@ public final class Sends {
         return log;
     }
 
-    /** Whether the session is on a link and the broker has room. */
+    /** Whether the session is connected and has credit. */
     public boolean hasRoom() {
         return creditBytes > 0 && context.phase().isLinked();
     }
 
     /**
-     * Blocks until there is room.
+     * Blocks until there is credit or, while disconnected, buffer space.
      *
-     * @param hasRoomHere whether the message may, while there is no link, wait here for the next one
+     * @param hasRoomHere whether the message may be buffered until the reconnect
      */
     public void awaitRoom(String destination, BooleanSupplier hasRoomHere) throws JMSException {
         SessionMonitor monitor = context.monitor();
@@ -70,14 +73,17 @@ public final class Sends {
                         sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
     }
 
-    /** Whether one more message can wait for a link: one of a transaction if that can be sent again as a whole. */
+    /**
+     * Whether one more message can be buffered while disconnected; a transacted one only if the whole transaction stays
+     * replayable.
+     */
     public boolean canKeep(Bytes message, boolean isTransacted) {
         return isTransacted ? log.canKeep(message) : roomHereBytes > 0;
     }
 
     /**
-     * Whether nothing was sent to a destination on this link. The broker may refuse the first message for lack of a right, so
-     * that one is confirmed even if it is not persistent; if the right is lost later, the broker ends the link.
+     * Whether this is the first send to the destination on this link. The broker may reject it for lack of permission,
+     * so it is confirmed even if it is non-persistent. If the permission is revoked later, the broker closes the link.
      */
     public boolean isFirstTo(EponaDestination destination) {
         if (knownDestinations.size() >= KNOWN_LIMIT) {
@@ -86,14 +92,14 @@ public final class Sends {
         return !destination.name().startsWith(Protocol.TEMPORARY_PREFIX) && knownDestinations.add(destination);
     }
 
-    /** Whether the broker has said on this link that it may refuse the next message. */
+    /** Whether the broker has warned on this link that it may reject the next message. */
     public boolean isWatched() {
         return isWatched;
     }
 
     /**
-     * The broker has refused a message, and may refuse the next one to the same destination. It says only the latter with
-     * sequence 0.
+     * The broker has rejected a message, and may reject the next one to the same destination. Sequence 0 is only that
+     * warning.
      */
     public void reject(long sequence, Failure reason) {
         knownDestinations.clear();
@@ -101,16 +107,16 @@ public final class Sends {
         log.reject(sequence, reason);
     }
 
-    /** Sends a message that nobody confirms. */
+    /** Sends a message without confirmation. */
     public void sendUnconfirmed(Bytes message) {
         creditBytes -= message.length();
         writer.send(context.number(), false, 0, message, false);
     }
 
     /**
-     * Sends a message that is confirmed by itself, and returns its sequence.
+     * Sends a non-transacted message with confirmation, and returns its sequence.
      *
-     * @param isAwaited whether the caller waits for that next
+     * @param isAwaited whether the caller awaits the confirmation next
      */
     public long sendConfirmed(Bytes message, boolean isAwaited) {
         Unsettled.Message sent = log.addSend(message);
@@ -132,14 +138,14 @@ public final class Sends {
         }
     }
 
-    /** What is not settled is sent on the next link; if that is just being done, this comes last. */
+    /** Unsettled sends are replayed on the next link; if a replay is in progress, this one is appended to it. */
     private void sendLater(Unsettled sent) {
         if (context.phase().is(LinkPhase.Phase.REPLAYING)) {
             toReplay.add(sent);
         }
     }
 
-    /** Writes a message of a transaction or of a branch. */
+    /** Writes a message of a local transaction or an XA branch. */
     public void writeTransacted(Bytes message, long sequence) {
         creditBytes -= message.length();
         writer.send(context.number(), true, sequence, message, false);
@@ -149,7 +155,7 @@ public final class Sends {
         return creditBytes > 0;
     }
 
-    /** Ends the transaction and returns the sequence that settles it. */
+    /** Sends the commit and returns its sequence. */
     public long commit(Consumers consumers) {
         consumers.acknowledgeShown();
         Unsettled.Commit commit = log.addCommit(consumers.sendAcknowledgements());
@@ -157,14 +163,14 @@ public final class Sends {
         return commit.settledBy();
     }
 
-    /** Acknowledges one delivery alone and returns the sequence that settles it. */
+    /** Acknowledges a single delivery as a commit, and returns its sequence. */
     public long commit(ClientConsumer consumer, long deliveryId) {
         Unsettled.Commit commit = log.addCommit(List.of(new AckRange(consumer, deliveryId, deliveryId)));
         write(commit, true);
         return commit.settledBy();
     }
 
-    /** Blocks until the outcome is known, which this returns to one caller only: null, or why it was refused. */
+    /** Blocks until the outcome is known. Returns the rejection, to one caller only, or null on success. */
     public Failure awaitOutcome(long sequence, String what) throws JMSException {
         if (!log.isSettled(sequence)) {
             context.monitor().await(() -> log.isSettled(sequence), context.outcome(what));
@@ -181,7 +187,7 @@ public final class Sends {
         windowBytes = bytes;
     }
 
-    /** There is no link any more. */
+    /** Called when the link is lost. */
     public void onLost() {
         creditBytes = 0;
         isWatched = false;
@@ -193,10 +199,11 @@ public final class Sends {
         toReplay = log.snapshot();
     }
 
-    /** Sends again as much as the credit allows; returns whether that was all. */
+    /** Resends as much as the credit allows; returns whether the replay is complete. */
     public boolean replay() {
         for (Unsettled next = toReplay.peek(); next != null; next = toReplay.peek()) {
-            // A commit is repeated even if it is settled: one that was voided has an outcome, but the broker lacks it.
+            // A commit is resent even if it is settled: a voided one has an outcome here, but the broker has not seen
+            // it.
             boolean isNeeded = next instanceof Unsettled.Commit || !log.isSettled(next.settledBy());
             if (isNeeded && next instanceof Unsettled.Message && creditBytes <= 0) {
                 return false;

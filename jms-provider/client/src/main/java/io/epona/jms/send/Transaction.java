@@ -8,14 +8,16 @@ import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.List;
 
-/** Whether the transaction of a session can still take effect, and whether the last one did. Session's lock. */
+/**
+ * The state of a session's local transaction: whether it is rollback-only, and the outcome of the last commit. Guarded
+ * by the session lock.
+ */
 public final class Transaction {
     private final Sends sends;
     private final Consumers consumers;
-    /** Why the current transaction can take no effect; null if it can. */
     private Failure doom;
 
-    /** The commit whose outcome has not been told to the application; 0 for none. */
+    /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
     private long unsettledCommit;
 
     public Transaction(Sends sends, Consumers consumers) {
@@ -27,7 +29,7 @@ public final class Transaction {
         return doom == null && sends.log().transactionCount() == 0 && !consumers.hasUnacknowledged();
     }
 
-    /** Why the current transaction can take no effect; null if it can. */
+    /** Why the current transaction is rollback-only; null if it is not. */
     public Failure doom() {
         return doom;
     }
@@ -37,9 +39,9 @@ public final class Transaction {
     }
 
     /**
-     * Waits for the outcome of the last commit; interrupted or out of time, the next call goes on waiting.
+     * Waits for the outcome of the last commit. After an interrupt or a timeout, the next call continues the wait.
      *
-     * @return null if there was none or it took effect, else why it did not
+     * @return null if there was no commit or it succeeded, else why it failed
      */
     public Failure awaitSettled() throws JMSException {
         if (unsettledCommit == 0) {
@@ -50,7 +52,7 @@ public final class Transaction {
         return rejection;
     }
 
-    /** The exception for a commit that took no effect. */
+    /** The exception for a commit that was rolled back. */
     public static JMSException rolledBack(Failure reason) {
         return JmsErrors.of(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
     }
@@ -61,7 +63,7 @@ public final class Transaction {
                 ErrorCode.TAKEN_BY_OTHERS, "not acknowledged: a message has gone to another consumer or was deleted");
     }
 
-    /** There is a new link, and the broker has dropped what it had of the current transaction. */
+    /** Called after a reconnect, when the broker has dropped its part of the current transaction. */
     public void onResumed() {
         if (!sends.log().isTransactionKept()) {
             doom = SendLog.LOST;
@@ -69,8 +71,8 @@ public final class Transaction {
     }
 
     /**
-     * These, which the application has seen, may be others' now. One that was acknowledged by itself is of no interest any
-     * more: nobody could be told.
+     * Handles deliveries that the application has received and that may have gone to other consumers. One that was
+     * acknowledged outside a commit is ignored, since there is no caller to report it to.
      */
     public void onRefused(List<RefusedDelivery> refused) {
         List<Unsettled.Commit> commits = sends.log().commits();
@@ -91,7 +93,7 @@ public final class Transaction {
         return isConcerned;
     }
 
-    /** Everything is forgotten that was not committed. */
+    /** Discards the uncommitted sends and the rollback-only state. */
     public void reset() {
         doom = null;
         sends.log().dropTransaction();

@@ -1,4 +1,5 @@
 /**
- * What a session sends, and keeps until the broker has it. Not public API.
+ * The send path of a session: credit, local transactions, and the log of sends to replay after a reconnect. Not public
+ * API.
  */
 package io.epona.jms.send;

@@ -1,4 +1,4 @@
 package io.epona.jms.session;
 
-/** A piece of an array: an encoded message, valid during the call that it is passed to. */
+/** An encoded message in a slice of an array; valid only during the call that it is passed to. */
 public record Bytes(byte[] array, int offset, int length) {}

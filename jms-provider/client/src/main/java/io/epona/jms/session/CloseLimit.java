@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How long a close waits for the broker, with all that it closes: the request timeout, but no longer than a socket may take
- * to connect while there is no link, or while the broker is unresponsive. Begins when it is made. Immutable.
+ * The deadline that a close shares with everything it closes: the request timeout, shortened to the connect timeout
+ * while the broker is disconnected or unresponsive. It starts at construction. Immutable.
  */
 public final class CloseLimit {
     private final long startNs = System.nanoTime();
@@ -21,12 +21,14 @@ public final class CloseLimit {
         this.unresponsiveNs = unresponsiveNs;
     }
 
-    /** For a time, whatever there is of a link. */
+    /** A fixed timeout, regardless of the connection's state. */
     static CloseLimit ofMs(long timeoutMs) {
         return new CloseLimit(TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE, () -> 0);
     }
 
-    /** @param unresponsiveNs how long the broker has sent nothing although a response is due; asked only while one is */
+    /**
+     * @param unresponsiveNs how long the broker has been silent although a response is due; called only while one is
+     */
     public static CloseLimit of(EponaUri uri, LongSupplier unresponsiveNs) {
         int timeoutMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
         return new CloseLimit(
@@ -45,10 +47,10 @@ public final class CloseLimit {
     }
 
     /**
-     * What is left, not positive if there is nothing.
+     * Returns the remaining time, not positive once it has passed.
      *
-     * @param isLinked whether there is a link at this time
-     * @param sinceNs when that changed last
+     * @param isLinked whether there is a link now
+     * @param sinceNs when that last changed
      */
     long remainingNs(boolean isLinked, long sinceNs) {
         long nowNs = System.nanoTime();

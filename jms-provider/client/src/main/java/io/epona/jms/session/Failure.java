@@ -4,7 +4,7 @@ import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 
-/** Why something ended. Every call that meets it gets an exception of its own, with its own stack. */
+/** The code and text of an error. Each call that encounters it throws a new exception, with its own stack trace. */
 public record Failure(ErrorCode code, String text) {
     public JMSException toException() {
         return JmsErrors.of(code, text);

@@ -3,9 +3,9 @@ package io.epona.jms.session;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import org.agrona.MutableDirectBuffer;
 
-/** A frame to be written, perhaps more than once. */
+/** An outgoing frame that can be encoded repeatedly, for resends. */
 public record Frame(int maxLength, Encoding encoding) {
-    /** Writes the frame with its SBE header and returns the length of both. */
+    /** Encodes the frame with its SBE header and returns the total size. */
     public interface Encoding {
         int encode(MutableDirectBuffer buffer, int offset, MessageHeaderEncoder header);
     }

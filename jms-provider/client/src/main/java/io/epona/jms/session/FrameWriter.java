@@ -16,16 +16,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The outgoing side of a connection. Any thread writes frames into a buffer; the first one after a flush schedules the
- * next flush on the event loop, so all that gathers meanwhile leaves in one write. Without a link frames are dropped: who
- * writes them keeps what has to be sent again.
+ * Batches the outgoing frames of a connection. Any thread encodes frames into a buffer; the first frame after a flush
+ * schedules the next flush on the event loop, so everything buffered meanwhile takes one write. Frames are dropped
+ * while there is no link: callers keep what must be resent.
  *
- * <p>Its lock is the innermost one: a caller may hold a session's, never the other way round.
+ * <p>Its lock is the innermost: a caller may hold a session lock, never the other way round.
  */
 public final class FrameWriter {
     private static final int SEND_OVERHEAD =
             MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.BLOCK_LENGTH + SendEncoder.messageHeaderLength();
-    /** Much less than the least credit that a broker gives, which comes back only for what it has got. */
+    /**
+     * The most transacted bytes to buffer. Well below a broker's minimum credit, which is replenished only for bytes
+     * received.
+     */
     private static final int GATHERED_LENGTH = 16 * 1024;
 
     private static final long QUIET_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -49,7 +52,7 @@ public final class FrameWriter {
 
     private FrameLink link;
     private boolean isFlushScheduled;
-    /** The event loop is writing what it took. */
+    /** Whether the event loop is writing a buffer now. */
     private boolean isFlushing;
 
     private volatile long lastFlushNs = System.nanoTime();
@@ -69,7 +72,7 @@ public final class FrameWriter {
         }
     }
 
-    /** Drops what was not flushed, and everything from now on. */
+    /** Drops unflushed frames, and all further ones until the next attach. */
     public void detach() {
         lock.lock();
         try {
@@ -85,9 +88,9 @@ public final class FrameWriter {
     }
 
     /**
-     * Has the task run on the event loop just before the next flush, in which its frames leave.
+     * Runs the task on the event loop just before the next flush, which includes its frames.
      *
-     * @return false if there is no link, so that it will not run
+     * @return false if there is no link, in which case the task will not run
      */
     public boolean beforeFlush(Runnable task) {
         lock.lock();
@@ -104,9 +107,9 @@ public final class FrameWriter {
     }
 
     /**
-     * Has the task run on the event loop after a time.
+     * Runs the task on the event loop after a delay.
      *
-     * @return false if there is no link, so that it will not run
+     * @return false if there is no link, in which case the task will not run
      */
     public boolean schedule(Runnable task, long delayMs) {
         lock.lock();
@@ -125,9 +128,9 @@ public final class FrameWriter {
     }
 
     /**
-     * Writes a frame whose answer the caller waits for next: at once, on this thread if possible.
+     * Writes a frame whose response the caller awaits next: immediately, on this thread if possible.
      *
-     * @return the link that has it by then; null if the event loop is to write it, or nobody
+     * @return the link that it was written to; null if it is left to the event loop or was dropped
      */
     public FrameLink writeAwaited(Frame frame) {
         return write(frame, true);
@@ -150,7 +153,7 @@ public final class FrameWriter {
         }
     }
 
-    /** Whether the broker gets what is written from now on behind what the other link has. */
+    /** Whether frames written from now on reach the broker after those already written to the other link. */
     public boolean isBehind(FrameLink other) {
         lock.lock();
         try {
@@ -163,7 +166,8 @@ public final class FrameWriter {
     /**
      * Writes a message.
      *
-     * @param isAwaited whether the caller waits for the answer next: then it is written at once, on this thread if possible
+     * @param isAwaited whether the caller awaits the response next; if so it is written immediately, on this thread if
+     *     possible
      */
     public void send(int session, boolean isTransacted, long sequence, Bytes message, boolean isAwaited) {
         int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
@@ -178,9 +182,9 @@ public final class FrameWriter {
                         .checksum(checksum)
                         .putMessage(message.array(), message.offset(), message.length());
                 filling.end(Protocol.HEADER_LENGTH + send.encodedLength());
-                // Nobody misses a part of a transaction before its end, and that takes along what gathers here.
+                // Transacted sends need not arrive before the commit, whose flush includes them.
                 boolean mayWait = isTransacted && filling.length() < GATHERED_LENGTH;
-                // Those that are confirmed later are better synced together.
+                // Asynchronously confirmed sends are batched, so that they share an fsync.
                 boolean isAtOnce = isAwaited || sequence == 0 && isQuiet();
                 if (!mayWait && !(isAtOnce && flushHere())) {
                     scheduleFlush();
@@ -191,7 +195,7 @@ public final class FrameWriter {
         }
     }
 
-    /** A delivery had expired before the application could see it. */
+    /** Reports that a delivery expired before it reached the application. */
     public void expired(int consumer, long deliveryId) {
         lock.lock();
         try {
@@ -225,12 +229,12 @@ public final class FrameWriter {
         }
     }
 
-    /** Whether so little is written that nothing would gather for the event loop to write together. */
+    /** Whether traffic is so low that waiting for the event loop would not batch anything. */
     private boolean isQuiet() {
         return System.nanoTime() - lastFlushNs > QUIET_NS;
     }
 
-    /** Spares the waking of the event loop if it has nothing under way that must go before. */
+    /** Writes on this thread to avoid waking the event loop, unless that has frames which must go first. */
     private boolean flushHere() {
         if (isFlushScheduled || isFlushing || !filling.writeHere(link)) {
             return false;
@@ -272,7 +276,8 @@ public final class FrameWriter {
             filling = flushing;
             flushing = filled;
             if (!beforeFlush.isEmpty()) {
-                // It came after the last one had been run, and found this flush scheduled, which is too late for it.
+                // This task was added after the others ran, and saw this flush as scheduled although it was too late
+                // for it.
                 scheduleFlush();
             }
             return link;

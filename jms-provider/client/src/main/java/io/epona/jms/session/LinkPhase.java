@@ -1,14 +1,14 @@
 package io.epona.jms.session;
 
-/** How far a session is on the present link. Guarded by the session's lock. */
+/** How far a session has been opened on the current link. Guarded by the session lock. */
 public final class LinkPhase {
-    /** The steps, of which none is left out on the way up. */
+    /** The phases, which are passed in order; the loss of the link returns to the first. */
     public enum Phase {
         /** There is no link. */
         UNLINKED,
-        /** The broker has been told of the session and its consumers and has not answered for all of them. */
+        /** The session and its consumers are being opened, and some responses are pending. */
         OPENING,
-        /** What was not settled is being sent again, as the credit allows. */
+        /** Unsettled sends are being resent, as credit allows. */
         REPLAYING,
         /** The application's calls go straight to the broker. */
         LINKED;
@@ -28,7 +28,7 @@ public final class LinkPhase {
     public void moveTo(Phase next) {
         if (!phase.permits(next)) {
             throw new IllegalStateException(
-                    "session phase may not change: session=" + session + " from=" + phase + " to=" + next);
+                    "illegal session phase transition: session=" + session + " from=" + phase + " to=" + next);
         }
         phase = next;
     }
@@ -41,7 +41,7 @@ public final class LinkPhase {
         return phase == Phase.LINKED;
     }
 
-    /** Whether frames of this session have a place to go. */
+    /** Whether the session's frames can be written to a link. */
     public boolean isOnLink() {
         return phase != Phase.UNLINKED;
     }

@@ -4,15 +4,15 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 
-/** What the parts of a session share. */
+/** The state and collaborators that all components of a session share. */
 public record SessionContext(int number, EponaUri uri, FrameWriter writer, SessionMonitor monitor, LinkPhase phase) {
-    /** To wait for the answer to something that can be asked again, or for a link to ask it on. */
+    /** A wait for the response to a repeatable request, or for a link to send it on. */
     public SessionMonitor.Wait answer(String what) {
         return new SessionMonitor.Wait(
                 uri.option(UriOption.REQUEST_TIMEOUT_MS), ErrorCode.OUTCOME_UNKNOWN, null, () -> what);
     }
 
-    /** To wait for the confirmation of something that may have been done even if none comes. */
+    /** A wait for the confirmation of an operation that may have taken effect even if no confirmation arrives. */
     public SessionMonitor.Wait outcome(String what) {
         return new SessionMonitor.Wait(
                 uri.option(UriOption.REQUEST_TIMEOUT_MS),

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The lock that guards a session, of the link and of the JMS API alike, and what its threads wait for. It is held for short
- * while only, never while application code runs.
+ * The lock that guards a session, in both the protocol layer and the JMS API, and the conditions that its threads wait
+ * on. It is held only briefly, and never while application code runs.
  */
 public final class SessionMonitor {
     private static final long NO_LIMIT_NS = Long.MAX_VALUE;
@@ -25,7 +25,7 @@ public final class SessionMonitor {
     private final Condition arrived = lock.newCondition();
     private Runnable onArrival = () -> {};
     private Failure failure;
-    /** Why its callers wait no more, though the broker may have yet to hear of the end; null as long as it is open. */
+    /** The error for calls after the session was closed, which the broker may not know yet; null while it is open. */
     private Failure closure;
 
     private boolean isReachable;
@@ -36,15 +36,15 @@ public final class SessionMonitor {
     }
 
     /**
-     * What a call waits for.
+     * The timeout and error codes of a blocking call.
      *
-     * @param timeoutMs 0 for no limit; the time without a connection does not count, its limit is that of the resume
-     * @param onTimeout the code of the exception when the time has passed
-     * @param onFailure the code of the exception when the connection fails for good; null for that of the failure
-     * @param what for the exception's text
+     * @param timeoutMs 0 for no limit; time spent disconnected does not count, since the resume timeout bounds that
+     * @param onTimeout the error code for a timeout
+     * @param onFailure the error code for a permanent connection failure; null to use the failure's own
+     * @param what describes the operation in the exception text
      */
     public record Wait(int timeoutMs, ErrorCode onTimeout, ErrorCode onFailure, Supplier<String> what) {
-        /** Until it is there or the connection fails. */
+        /** Waits until the condition holds or the connection fails. */
         public static Wait unlimited(String what) {
             return new Wait(0, ErrorCode.OUTCOME_UNKNOWN, null, () -> what);
         }
@@ -58,7 +58,7 @@ public final class SessionMonitor {
         lock.unlock();
     }
 
-    /** Whether the caller's thread has the lock: for assertions. */
+    /** Whether the calling thread holds the lock; for assertions. */
     public boolean isHeld() {
         return lock.isHeldByCurrentThread();
     }
@@ -68,7 +68,7 @@ public final class SessionMonitor {
         awaitArrival(NO_LIMIT_NS);
     }
 
-    /** As {@link #awaitArrival()}, for a time at most; returns what is left of it, not positive if it has passed. */
+    /** Like {@link #awaitArrival()}, with a timeout; returns the remaining time, not positive if it has passed. */
     public long awaitArrival(long timeoutNs) throws InterruptedException {
         loop.beginWait();
         try {
@@ -78,13 +78,13 @@ public final class SessionMonitor {
         }
     }
 
-    /** To be called by whoever changes what {@link #awaitArrival} waits for. */
+    /** Must be called after any change that {@link #awaitArrival} waits for. */
     public void signalArrival() {
         arrived.signalAll();
         onArrival.run();
     }
 
-    /** Has the task run, with the lock held, whenever {@link #awaitArrival} ends. */
+    /** Sets the task that runs, with the lock held, on every {@link #signalArrival}. */
     public void onArrival(Runnable task) {
         onArrival = task;
     }
@@ -106,14 +106,14 @@ public final class SessionMonitor {
         signalArrival();
     }
 
-    /** Whoever waits in a call, or comes to, gets this instead. */
+    /** Fails all current and future waits with this reason. */
     public void close(Failure reason) {
         closure = reason;
         answered.signalAll();
         signalArrival();
     }
 
-    /** Throws if the connection has failed for good, or the session is closed. */
+    /** Throws if the connection has failed permanently or the session is closed. */
     public void checkAlive() throws JMSException {
         Failure reason = end();
         if (reason != null) {
@@ -131,7 +131,7 @@ public final class SessionMonitor {
         return failure == null ? closure : failure;
     }
 
-    /** Whether the connection has failed for good. */
+    /** Whether the connection has failed permanently. */
     public boolean hasFailed() {
         assert isHeld();
         return failure != null;
@@ -142,7 +142,7 @@ public final class SessionMonitor {
         await(isDone, wait, true);
     }
 
-    /** As {@link #await}, but an interrupt does not end it: the thread is interrupted again on return. */
+    /** Like {@link #await}, but ignores interrupts and restores the interrupt flag on return. */
     public void awaitUninterruptibly(BooleanSupplier isDone, Wait wait) throws JMSException {
         await(isDone, wait, false);
     }
@@ -172,15 +172,14 @@ public final class SessionMonitor {
         }
     }
 
-    /** Whether a close that goes by this limit would not wait any more. */
+    /** Whether a close with this deadline would have stopped waiting. */
     public boolean isOutOfTime(CloseLimit limit) {
         return limit.remainingNs(isReachable, reachableSinceNs) <= 0;
     }
 
     /**
-     * Waits for an answer of the broker as a close does: an interrupt does not end it, and the thread is interrupted again on
-     * return. Returns whether the condition holds; false if the time has passed or the connection has failed for good.
-     * The caller must report a timeout.
+     * Waits for a response during a close. Ignores interrupts and restores the interrupt flag on return. Returns false
+     * on a timeout or a permanent connection failure; the caller must report a timeout.
      */
     public boolean awaitAnswer(BooleanSupplier isDone, CloseLimit limit) {
         return awaitResponse(() -> isDone.getAsBoolean() || failure != null, limit) && isDone.getAsBoolean();
@@ -225,7 +224,7 @@ public final class SessionMonitor {
         return awaitArrivalWithin(isDone, CloseLimit.ofMs(timeoutMs));
     }
 
-    /** One of the two ways to wait. */
+    /** A single timed wait, for either a response or an arrival. */
     private interface Turn {
         public void await(long timeoutNs) throws InterruptedException;
     }
@@ -258,7 +257,9 @@ public final class SessionMonitor {
         return isInTime;
     }
 
-    /** Waits until something may have changed for who has asked, or does in the meantime what that needs. */
+    /**
+     * Waits for a response. If it can, the caller runs the event loop itself meanwhile, which saves a thread handoff.
+     */
     private void awaitAnswer(long timeoutNs) throws InterruptedException {
         if (lock.getHoldCount() == 1 && loop.tryLead()) {
             lock.unlock();
@@ -280,7 +281,7 @@ public final class SessionMonitor {
         }
     }
 
-    /** How long it may take yet; throws if it has taken too long or there is nothing to wait for. */
+    /** Returns the remaining time; throws on a timeout, or if the session has failed or is closed. */
     private long requireTime(long startNs, Wait wait) throws JMSException {
         Failure reason = end();
         if (reason != null) {
@@ -290,7 +291,7 @@ public final class SessionMonitor {
         if (remainingNs <= 0) {
             long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             String problem =
-                    wait.onTimeout() == ErrorCode.SEND_TIMED_OUT ? "broker has no room: " : "no answer in time: ";
+                    wait.onTimeout() == ErrorCode.SEND_TIMED_OUT ? "send timed out under backpressure: " : "no response in time: ";
             throw JmsErrors.of(wait.onTimeout(), problem + wait.what().get() + " waitedMs=" + waitedMs);
         }
         return remainingNs;
@@ -300,7 +301,7 @@ public final class SessionMonitor {
         if (wait.onFailure() == null) {
             return reason.toException();
         }
-        String text = "connection ended before the answer came: " + wait.what().get() + " reason=" + reason.text();
+        String text = "connection ended before the response arrived: " + wait.what().get() + " reason=" + reason.text();
         return JmsErrors.of(wait.onFailure(), text, reason.toException());
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/** What a session has asked of the broker and has no answer to yet. Guarded by the session's lock. */
+/** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
 public final class SessionRequests {
     private final SessionContext context;
     private final IntSupplier numbers;
@@ -16,13 +16,13 @@ public final class SessionRequests {
     /** Null unless the session is closed by a request of its own. */
     private Request close;
 
-    /** @param numbers gives a number that no other request of the connection has */
+    /** @param numbers supplies request numbers that are unique within the connection */
     public SessionRequests(SessionContext context, IntSupplier numbers) {
         this.context = context;
         this.numbers = numbers;
     }
 
-    /** One question. */
+    /** A request and, once it has arrived, its result. */
     public static final class Request {
         private final int number;
         private final Frame frame;
@@ -45,7 +45,7 @@ public final class SessionRequests {
             return isAnswered;
         }
 
-        /** Null if it was granted or has no answer yet. */
+        /** Null if the request succeeded or is still pending. */
         public Failure refusal() {
             return refusal;
         }
@@ -56,7 +56,9 @@ public final class SessionRequests {
             }
         }
 
-        /** Whether it was sent more than once, so that a broker that has done it already may refuse it. */
+        /**
+         * Whether it was sent more than once, so that a broker that has already executed it may reject the repetition.
+         */
         public boolean isRepeated() {
             return writeCount > 1;
         }
@@ -71,7 +73,7 @@ public final class SessionRequests {
         }
     }
 
-    /** A request whose frame is written by whoever adds it. The action runs with the session's lock held. */
+    /** Registers a request whose frame the caller writes. The callback runs with the session lock held. */
     public Request addFrameless(Runnable onAnswer) {
         return add(number -> null, onAnswer);
     }
@@ -83,12 +85,12 @@ public final class SessionRequests {
         return request;
     }
 
-    /** Sends a request now or, without a link, once the session is opened on the next one. */
+    /** Sends a request now or, while disconnected, once the session is reopened. */
     public Request begin(IntFunction<Frame> frame, Runnable onAnswer) {
         return begin(frame, onAnswer, false);
     }
 
-    /** As the other one, for a caller who waits for the answer next. */
+    /** Like {@link #begin}, for a caller that awaits the response next. */
     public Request beginAwaited(IntFunction<Frame> frame) {
         return begin(frame, () -> {}, true);
     }
@@ -126,24 +128,24 @@ public final class SessionRequests {
         return isSealed;
     }
 
-    /** Sends a request and blocks until it is answered. */
+    /** Sends a request and blocks until the response arrives. */
     public Request ask(IntFunction<Frame> frame, String what) throws JMSException {
         Request request = beginAwaited(frame);
         await(request, what);
         return request;
     }
 
-    /** Blocks until the request is answered, granted or refused. */
+    /** Blocks until the request has succeeded or was rejected. */
     public void await(Request request, String what) throws JMSException {
         context.monitor().await(request::isAnswered, context.answer(what));
     }
 
-    /** As {@link #await}, but an interrupt does not end it. */
+    /** Like {@link #await}, but ignores interrupts. */
     public void awaitUninterruptibly(Request request, String what) throws JMSException {
         context.monitor().awaitUninterruptibly(request::isAnswered, context.answer(what));
     }
 
-    /** The answer has come; one to a request that was given up is of no interest any more. */
+    /** Completes a request. A response to a request that is no longer pending is ignored. */
     public void answer(int number, Failure refusal) {
         assert context.monitor().isHeld();
         Request request = open.remove(number);
@@ -155,12 +157,12 @@ public final class SessionRequests {
         }
     }
 
-    /** Whether an answer is awaited. */
+    /** Whether the request is pending. */
     public boolean isOpen(int number) {
         return open.containsKey(number);
     }
 
-    /** Writes what has no answer, oldest first: the session is on a new link. */
+    /** Resends the pending requests on a new link, oldest first. */
     public void replay() {
         for (Request request : List.copyOf(open.values())) {
             if (request.frame != null) {

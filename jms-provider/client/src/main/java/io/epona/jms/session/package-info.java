@@ -1,5 +1,5 @@
 /**
- * What all parts of a session share: its lock, its place on the present link, the frames that it writes, and the requests whose
- * answers it waits for. Not public API.
+ * What all components of a session share: its lock, its phase on the current link, the frame writer and the pending
+ * requests. Not public API.
  */
 package io.epona.jms.session;

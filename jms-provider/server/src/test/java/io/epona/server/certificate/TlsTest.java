@@ -212,7 +212,7 @@ class TlsTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String uri = "epona+tls://127.0.0.1:" + silent.getLocalPort() + "?connectTimeoutMs=500";
 
-            assertContains("no answer", refusal("EPONA-1013", uri));
+            assertContains("no response", refusal("EPONA-1013", uri));
         }
     }
 

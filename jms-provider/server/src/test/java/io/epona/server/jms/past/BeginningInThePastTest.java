@@ -220,8 +220,8 @@ class BeginningInThePastTest extends SmallSegmentsTest {
         send(0, 1);
         refuses("time is not in the past: from=2999-01-01T00:00:00Z now=", "?from=2999-01-01T00:00:00Z");
         refuses("not a time: value=yesterday allowed=2026-12-19T10:00:00Z", "?from=yesterday");
-        refuses("has no such option: option=form nearest=from", "?form=-2h");
-        refuses("log does not have the message: messageId=ID:1-1", "?from=ID:1-1");
+        refuses("unknown topic option: option=form nearest=from", "?form=-2h");
+        refuses("message not found in the log: messageId=ID:1-1", "?from=ID:1-1");
         refuses("a wildcard topic has no history", ".*?from=-2h");
         JMSException e = assertThrows(
                 JMSException.class, () -> session.createConsumer(session.createTopic("forgetful?from=-2h")));
