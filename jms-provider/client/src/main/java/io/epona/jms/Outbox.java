@@ -14,6 +14,7 @@ import io.epona.protocol.ErrorCode;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -45,7 +46,7 @@ final class Outbox {
      * @param listener null to wait
      */
     void send(
-            EponaProducer producer,
+            MessageProducer producer,
             EponaDestination destination,
             Message message,
             SendOptions options,
