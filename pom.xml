@@ -223,6 +223,13 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-jar-plugin</artifactId>
                     <version>3.4.2</version>
+                    <configuration>
+                        <archive>
+                            <manifestEntries>
+                                <Automatic-Module-Name>${epona.module}</Automatic-Module-Name>
+                            </manifestEntries>
+                        </archive>
+                    </configuration>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -340,6 +347,26 @@
         </pluginManagement>
 
         <plugins>
+            <!-- The artifact epona-a-b is the Java module io.epona.a.b. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>name-module</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>regex-property</goal>
+                        </goals>
+                        <configuration>
+                            <name>epona.module</name>
+                            <value>io.${project.artifactId}</value>
+                            <regex>-</regex>
+                            <replacement>.</replacement>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
@@ -502,6 +529,51 @@
                 </plugins>
             </build>
         </profile>
+        <!-- Client and broker have a module descriptor, so that requiring them resolves SLF4J and the JDK's modules. It is compiled
+             last, against jars, and only the packaged jar has it in effect. The other jars stay automatic modules: through them
+             these two read Agrona, whose module name differs between its versions. -->
+        <profile>
+            <id>module-descriptor</id>
+            <activation>
+                <file>
+                    <exists>${basedir}/src/main/module/module-info.java</exists>
+                </file>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>compile-module-descriptor</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>compile</goal>
+                                </goals>
+                                <configuration>
+                                    <compileSourceRoots>
+                                        <root>${project.basedir}/src/main/module</root>
+                                    </compileSourceRoots>
+                                    <multiReleaseOutput>true</multiReleaseOutput>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-jar-plugin</artifactId>
+                        <configuration>
+                            <archive>
+                                <manifestEntries>
+                                    <Multi-Release>true</Multi-Release>
+                                </manifestEntries>
+                            </archive>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <!-- Long runs. The modules say which of their tests grow, and by how much. -->
         <profile>
             <id>soak</id>
@@ -584,6 +656,8 @@
                             <skip>${maven.deploy.skip}</skip>
                             <!-- Modules that are not deployed have none. -->
                             <detectOfflineLinks>false</detectOfflineLinks>
+                            <!-- The sources have no module descriptors; only the jars do. -->
+                            <legacyMode>true</legacyMode>
                             <doclint>all,-missing</doclint>
                             <failOnWarnings>true</failOnWarnings>
                             <notimestamp>true</notimestamp>

@@ -9,7 +9,7 @@
     </parent>
 
     <artifactId>epona-shaded</artifactId>
-    <name>Epona shaded libraries</name>
+    <name>Netty and Agrona collections, relocated for Epona</name>
     <description>Netty and Agrona's collections, relocated to io.epona.shaded so that they cannot conflict with an application's.</description>
 
     <properties>
@@ -114,7 +114,8 @@
                                         <globmapper from="META-INF/native/libnetty*" to="META-INF/native/libio_epona_shaded_netty*" />
                                         <globmapper from="*" to="*" />
                                     </firstmatchmapper>
-                                    <patternset includes="**/*.class,**/*.so" />
+                                    <!-- Vulnerability scanners recognize a library by its pom.properties. -->
+                                    <patternset includes="**/*.class,**/*.so,META-INF/maven/**/pom.properties" />
                                 </unzip>
                             </target>
                         </configuration>
@@ -160,8 +161,11 @@
                                     <includes>
                                         <include>io/netty/**</include>
                                         <include>META-INF/native/*.so</include>
+                                        <include>META-INF/maven/**/pom.properties</include>
                                     </includes>
                                     <excludes>
+                                        <!-- The same in the jars of both architectures. -->
+                                        <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/**</exclude>
                                         <!-- Integrations with GraalVM and BlockHound. -->
                                         <exclude>io/netty/util/internal/svm/**</exclude>
                                         <exclude>io/netty/util/*Substitutions*</exclude>
@@ -195,4 +199,33 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Maven Central requires a Javadoc jar, and this module has no sources: the jar holds the notice. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-jar-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>attach-notice-as-javadoc</id>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                                <configuration>
+                                    <classifier>javadoc</classifier>
+                                    <includes>
+                                        <include>META-INF/NOTICE</include>
+                                    </includes>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -18,6 +18,8 @@
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <skipTests>false</skipTests>
+        <old-agrona.version>1.12.0</old-agrona.version>
+        <old-netty.version>4.1.118.Final</old-netty.version>
     </properties>
 
     <dependencies>
@@ -120,7 +122,7 @@
                             <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                             <thirdPartyFilename>README.txt</thirdPartyFilename>
                             <includedScopes>compile,runtime</includedScopes>
-                            <excludedGroups>io\.epona</excludedGroups>
+                            <excludedArtifacts>^epona-(?!shaded).*</excludedArtifacts>
                             <failOnMissing>true</failOnMissing>
                             <!-- What other POMs name may have changed. -->
                             <force>true</force>
@@ -228,6 +230,63 @@
                                     </paths>
                                 </data>
                             </dataSet>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <!-- The libraries of the application in LibraryConflictTest. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>copy-old-libraries</id>
+                        <phase>pre-integration-test</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${skipTests}</skip>
+                            <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
+                            <stripVersion>true</stripVersion>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>io.netty</groupId>
+                                    <artifactId>netty-common</artifactId>
+                                    <version>${old-netty.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.netty</groupId>
+                                    <artifactId>netty-buffer</artifactId>
+                                    <version>${old-netty.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.netty</groupId>
+                                    <artifactId>netty-transport</artifactId>
+                                    <version>${old-netty.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.netty</groupId>
+                                    <artifactId>netty-transport-native-unix-common</artifactId>
+                                    <version>${old-netty.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.netty</groupId>
+                                    <artifactId>netty-transport-classes-epoll</artifactId>
+                                    <version>${old-netty.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.netty</groupId>
+                                    <artifactId>netty-transport-native-epoll</artifactId>
+                                    <version>${old-netty.version}</version>
+                                    <classifier>linux-x86_64</classifier>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.agrona</groupId>
+                                    <artifactId>agrona</artifactId>
+                                    <version>${old-agrona.version}</version>
+                                </artifactItem>
+                            </artifactItems>
                         </configuration>
                     </execution>
                 </executions>

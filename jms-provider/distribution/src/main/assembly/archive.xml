@@ -87,5 +87,22 @@
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </dependencySet>
+        <dependencySet>
+            <outputDirectory>licenses/epona-shaded</outputDirectory>
+            <includes>
+                <include>io.epona:epona-shaded</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <unpack>true</unpack>
+            <unpackOptions>
+                <includes>
+                    <include>META-INF/LICENSE</include>
+                    <include>META-INF/NOTICE</include>
+                </includes>
+            </unpackOptions>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
     </dependencySets>
 </assembly>

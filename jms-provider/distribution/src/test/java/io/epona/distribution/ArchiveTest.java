@@ -160,6 +160,17 @@ class ArchiveTest {
     }
 
     @Test
+    void shouldHaveTheLicenseAndNoticeOfTheRelocatedLibraries() throws IOException {
+        Path texts = home.resolve("licenses/epona-shaded/META-INF");
+        String notice = Files.readString(texts.resolve("NOTICE"));
+
+        assertTrue(
+                Pattern.compile("(?s)Netty 4\\.\\d.*Agrona \\d").matcher(notice).find(), notice);
+        assertTrue(Files.readString(texts.resolve("LICENSE")).contains("Apache License"));
+        assertTrue(Files.readString(home.resolve("licenses/README.txt")).contains("Netty"));
+    }
+
+    @Test
     void shouldHaveWhatTheImageTakes() throws IOException {
         for (String line : Files.readAllLines(home.resolve("Containerfile"))) {
             String[] words = line.split(" ");

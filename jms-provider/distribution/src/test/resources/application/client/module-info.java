@@ -1,0 +1,5 @@
+module client {
+    requires io.epona.client;
+
+    exports org.example.client;
+}

@@ -1,0 +1,4 @@
+module embedded {
+    requires client;
+    requires io.epona.broker;
+}
