@@ -10,10 +10,6 @@ import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.GroupSample;
-import io.epona.server.cli.ReplaySample;
-import io.epona.server.cli.ScheduleSample;
-import io.epona.server.cli.SearchSample;
 import io.epona.server.proxy.FrameProxy;
 import io.epona.server.transfer.StopPoint.Call;
 import jakarta.jms.Connection;
@@ -33,9 +29,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
+import org.example.AtomikosSample;
+import org.example.GroupSample;
+import org.example.NarayanaSample;
+import org.example.ReplaySample;
+import org.example.ScheduleSample;
+import org.example.SearchSample;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,7 @@ class SampleSystemTest {
     private static final List<String> TEXTS = List.of("a", "b", "c");
     private static final Path MANUAL = Path.of("../../docs");
     private static final Pattern QUOTE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern SOURCE_LINK = Pattern.compile("]\\((\\S+?\\.java)\\)");
 
     @TempDir
     private Path directory;
@@ -122,28 +126,13 @@ class SampleSystemTest {
         }
     }
 
-    @Test
-    void shouldBeWhatTheManualQuotesAndNames() throws Exception {
-        assertQuoted(
-                "transactions.md",
-                OutcomeSample.class,
-                NarayanaSample.class,
-                NamedResource.class,
-                AtomikosSample.class,
-                Class.forName("io.epona.server.jms.container.AtomikosPropertiesTest"));
-        assertQuoted("groups.md", GroupSample.class);
-        assertQuoted("replay.md", ReplaySample.class);
-        assertQuoted("search.md", SearchSample.class);
-        assertQuoted("schedules.md", ScheduleSample.class);
-    }
-
-    private static void assertQuoted(String file, Class<?>... samples) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"transactions.md", "groups.md", "replay.md", "search.md", "schedules.md"})
+    void shouldQuoteOnlyCodeOfTheSourcesThatThePageLinksTo(String file) throws IOException {
         String page = unindented(MANUAL.resolve(file));
         StringBuilder programs = new StringBuilder();
-        for (Class<?> sample : samples) {
-            String source = "src/test/java/" + sample.getName().replace('.', '/') + ".java";
-            assertTrue(page.contains("(../jms-provider/server/" + source + ")"), source);
-            programs.append(unindented(Path.of(source)));
+        for (MatchResult link : SOURCE_LINK.matcher(page).results().toList()) {
+            programs.append(unindented(MANUAL.resolve(link.group(1))));
         }
 
         List<String> quotes =

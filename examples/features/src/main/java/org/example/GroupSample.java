@@ -1,4 +1,4 @@
-package io.epona.server.cli;
+package org.example;
 
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.ConnectionFactory;

@@ -1,4 +1,4 @@
-package io.epona.server.transfer;
+package org.example;
 
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;

@@ -1,4 +1,4 @@
-package io.epona.server.transfer;
+package org.example;
 
 import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.arjPropertyManager;

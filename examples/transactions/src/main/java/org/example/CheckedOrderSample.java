@@ -1,4 +1,4 @@
-package io.epona.server.cli;
+package org.example;
 
 import io.epona.jms.check.CheckSettings;
 import io.epona.jms.check.CheckedTransaction;
@@ -13,7 +13,7 @@ import java.sql.SQLException;
 
 /** Stores an order in a database and sends a message about it: both happen, or neither, wherever the program dies. */
 public final class CheckedOrderSample {
-    static final IdTable TRANSACTIONS = new IdTable("transactions");
+    public static final IdTable TRANSACTIONS = new IdTable("transactions");
 
     private static int lastStep;
 
@@ -46,7 +46,7 @@ public final class CheckedOrderSample {
     }
 
     /** What any process of the group answers when the broker asks. */
-    static Outcome outcome(String url, String id) throws SQLException {
+    public static Outcome outcome(String url, String id) throws SQLException {
         try (Connection database = DriverManager.getConnection(url)) {
             return TRANSACTIONS.outcome(database, id);
         }

@@ -1,4 +1,4 @@
-package io.epona.server.transfer;
+package org.example;
 
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;

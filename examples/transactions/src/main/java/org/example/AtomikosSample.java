@@ -1,4 +1,4 @@
-package io.epona.server.transfer;
+package org.example;
 
 import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.jms.AtomikosConnectionFactoryBean;
