@@ -43,6 +43,8 @@
         <module>ra-adapter</module>
         <module>javax/client</module>
         <module>javax/ra</module>
+        <module>spring-boot-starter</module>
+        <module>junit</module>
         <module>jms-provider/distribution</module>
         <module>tck-tests</module>
         <module>perf</module>

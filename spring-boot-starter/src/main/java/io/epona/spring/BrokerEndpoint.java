@@ -1,0 +1,91 @@
+package io.epona.spring;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.EponaUri;
+import jakarta.jms.JMSSecurityRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+
+/** URL, credentials and TLS material of the broker, from which all connection factories are created. Thread-safe. */
+final class BrokerEndpoint {
+    private static final Pattern PREFETCH = Pattern.compile("[?&]prefetchMessages=");
+
+    private final String url;
+    private final String user;
+    private final String password;
+    private final List<Consumer<SSLContext>> sslContextSetters = new ArrayList<>();
+    private SSLContext sslContext;
+
+    /** @throws SetupException if the URL or the user name is malformed */
+    BrokerEndpoint(String url, String user, String password) {
+        try {
+            new EponaConnectionFactory(url, user, password);
+        } catch (IllegalArgumentException e) {
+            throw new SetupException(e.getMessage(), "Correct epona.url.", e);
+        } catch (JMSSecurityRuntimeException e) {
+            throw new SetupException(e.getMessage(), "Correct epona.user.", e);
+        }
+        // A listener container adds a consumer only after one has received a message. With the client's default of
+        // 1000, the first
+        // consumer has prefetched the whole backlog by then.
+        this.url = PREFETCH.matcher(url).find() ? url : withOption(url, "prefetchMessages=1");
+        this.user = user;
+        this.password = password;
+    }
+
+    /** Of two options with the same name, the last one applies. */
+    private static String withOption(String url, String option) {
+        String separator = url.indexOf('?') < 0 ? "?" : url.endsWith("&") ? "" : "&";
+        return url + separator + option;
+    }
+
+    /** The URL without its options. */
+    String address() {
+        return url.split("\\?", 2)[0];
+    }
+
+    /**
+     * Applies to the connections that any of the factories creates from now on.
+     *
+     * @throws SetupException if the URL does not use TLS, or names TLS files
+     */
+    synchronized void useSslContext(SSLContext context) {
+        try {
+            EponaUri.parse(url).withSslContext(context);
+        } catch (IllegalArgumentException e) {
+            throw new SetupException(e.getMessage(), "Correct epona.url, or remove epona.ssl.bundle.", e);
+        }
+        sslContext = context;
+        sslContextSetters.forEach(setter -> setter.accept(context));
+    }
+
+    EponaConnectionFactory factory() {
+        return factory(url);
+    }
+
+    /** Without the URL's client id, which only one connection at a time can have. */
+    EponaConnectionFactory monitorFactory() {
+        return factory(withOption(url, "clientId="));
+    }
+
+    private EponaConnectionFactory factory(String factoryUrl) {
+        EponaConnectionFactory factory = new EponaConnectionFactory(factoryUrl, user, password);
+        followSslContext(factory::setSslContext);
+        return factory;
+    }
+
+    EponaXAConnectionFactory xaFactory() {
+        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(url, user, password);
+        followSslContext(factory::setSslContext);
+        return factory;
+    }
+
+    private synchronized void followSslContext(Consumer<SSLContext> setter) {
+        setter.accept(sslContext);
+        sslContextSetters.add(setter);
+    }
+}

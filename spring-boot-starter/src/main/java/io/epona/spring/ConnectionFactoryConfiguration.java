@@ -1,0 +1,79 @@
+package io.epona.spring;
+
+import io.epona.jms.EponaConnectionFactory;
+import jakarta.jms.ConnectionFactory;
+import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.jms.connection.CachingConnectionFactory;
+
+/** The factory of an application without JTA: caching by default, plain, or pooled. */
+@Configuration(proxyBeanMethods = false)
+final class ConnectionFactoryConfiguration {
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingBean(ConnectionFactory.class)
+    @ConditionalOnBooleanProperty(name = "epona.pool.enabled", havingValue = false, matchIfMissing = true)
+    static final class Unpooled {
+        /** Binds {@code spring.jms.cache} itself, because {@code JmsProperties} moved in Boot 4. */
+        @Bean("jmsConnectionFactory")
+        @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", matchIfMissing = true)
+        CachingConnectionFactory cachingJmsConnectionFactory(BrokerEndpoint endpoint, Environment environment) {
+            Binder binder = Binder.get(environment);
+            CachingConnectionFactory factory = new CachingConnectionFactory(endpoint.factory());
+            factory.setCacheConsumers(
+                    binder.bind("spring.jms.cache.consumers", Boolean.class).orElse(false));
+            binder.bind("spring.jms.cache.producers", Boolean.class).ifBound(factory::setCacheProducers);
+            binder.bind("spring.jms.cache.session-cache-size", Integer.class).ifBound(factory::setSessionCacheSize);
+            return factory;
+        }
+
+        @Bean("jmsConnectionFactory")
+        @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", havingValue = false)
+        EponaConnectionFactory plainJmsConnectionFactory(BrokerEndpoint endpoint) {
+            return endpoint.factory();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(JmsPoolConnectionFactory.class)
+    @ConditionalOnMissingBean(ConnectionFactory.class)
+    @ConditionalOnBooleanProperty("epona.pool.enabled")
+    static final class Pooled {
+        @Bean(destroyMethod = "stop")
+        JmsPoolConnectionFactory jmsConnectionFactory(BrokerEndpoint endpoint, EponaProperties properties) {
+            EponaProperties.Pool settings = properties.pool();
+            JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
+            pool.setConnectionFactory(endpoint.factory());
+            pool.setMaxConnections(settings.maxConnections());
+            pool.setMaxSessionsPerConnection(settings.maxSessionsPerConnection());
+            pool.setBlockIfSessionPoolIsFull(settings.blockIfFull());
+            pool.setBlockIfSessionPoolIsFullTimeout(
+                    settings.blockIfFullTimeout().toMillis());
+            pool.setConnectionIdleTimeout(
+                    (int) Math.min(Integer.MAX_VALUE, settings.idleTimeout().toMillis()));
+            pool.setConnectionCheckInterval(
+                    settings.timeBetweenExpirationCheck().toMillis());
+            pool.setUseAnonymousProducers(settings.useAnonymousProducers());
+            return pool;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingClass("org.messaginghub.pooled.jms.JmsPoolConnectionFactory")
+    @ConditionalOnMissingBean(ConnectionFactory.class)
+    @ConditionalOnBooleanProperty("epona.pool.enabled")
+    static final class PoolMissing {
+        @Bean
+        ConnectionFactory jmsConnectionFactory() {
+            throw new SetupException(
+                    "epona.pool.enabled is true, but the pool is not on the class path",
+                    "Add the dependency org.messaginghub:pooled-jms.");
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.epona.spring;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.StringUtils;
+
+/** Connects to a broker in the application's JVM. The endpoint depends on the broker, so Spring closes that after its clients. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(EponaBroker.class)
+@ConditionalOnProperty(name = "epona.embedded.enabled", matchIfMissing = true)
+@Conditional(EmbeddedBrokerConfiguration.NoUrl.class)
+final class EmbeddedBrokerConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedBrokerConfiguration.class);
+
+    @Bean
+    @ConditionalOnMissingBean
+    EponaBroker eponaBroker(EponaProperties properties) {
+        EponaProperties.Embedded settings = properties.embedded();
+        // A unique name, because Spring's test framework keeps several contexts alive at once.
+        BrokerBuilder builder = EponaBroker.builder().vmName("spring-" + UUID.randomUUID());
+        if (settings.port() == null) {
+            builder.withoutTcp();
+        } else {
+            builder.port(settings.port());
+        }
+        if (StringUtils.hasText(settings.dataDirectory())) {
+            builder.dataDirectory(Path.of(settings.dataDirectory()));
+        } else {
+            builder.inMemory();
+            LOG.warn("the embedded broker is in memory and loses its messages at shutdown:"
+                    + " outside tests, set epona.url or epona.embedded.data-directory");
+        }
+        try {
+            EponaBroker broker = builder.start();
+            LOG.info("embedded broker started: url={}", broker.uri());
+            return broker;
+        } catch (BrokerStartException e) {
+            throw new SetupException(
+                    "cannot start the embedded broker: " + e.getMessage(),
+                    "Check epona.embedded.data-directory and epona.embedded.port, or set epona.url to use a running broker.",
+                    e);
+        }
+    }
+
+    /** A broker without users rejects credentials, and tests often inherit those of the real broker. */
+    @Bean
+    BrokerEndpoint eponaEmbeddedEndpoint(EponaBroker broker, EponaProperties properties) {
+        return broker.users().isConfigured()
+                ? new BrokerEndpoint(broker.uri(), properties.user(), properties.password())
+                : new BrokerEndpoint(broker.uri(), null, null);
+    }
+
+    /** An empty URL counts as none, so that a test can override the application's. */
+    static final class NoUrl implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return !StringUtils.hasText(context.getEnvironment().getProperty("epona.url"));
+        }
+    }
+}

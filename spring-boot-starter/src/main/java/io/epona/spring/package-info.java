@@ -1,0 +1,5 @@
+/**
+ * Auto-configuration for Spring Boot 3.5 and 4. One jar serves both, so Boot classes that moved in version 4 are referred to by name,
+ * or from a configuration class that is conditional on them.
+ */
+package io.epona.spring;

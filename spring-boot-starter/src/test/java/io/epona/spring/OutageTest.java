@@ -1,0 +1,110 @@
+package io.epona.spring;
+
+import static io.epona.spring.TestApplication.TIMEOUT;
+import static io.epona.spring.TestApplication.assertRoundTrip;
+import static io.epona.spring.TestApplication.await;
+import static io.epona.spring.TestApplication.awaitHealth;
+import static io.epona.spring.TestApplication.health;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import io.epona.testing.Ports;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.messaging.handler.annotation.SendTo;
+
+/** Health, listeners and shutdown while the broker is down. */
+@Tag("slow")
+class OutageTest {
+    private final int port = Ports.next();
+    private final String url = "epona.url=epona://127.0.0.1:" + port;
+    private EponaBroker broker;
+
+    @TempDir
+    private Path directory;
+
+    static final class Echo {
+        @JmsListener(destination = "requests", concurrency = "1-5")
+        @SendTo("responses")
+        String echo(String text) {
+            return text;
+        }
+    }
+
+    private void startBroker() throws BrokerStartException {
+        broker = EponaBroker.builder().dataDirectory(directory).port(port).start();
+    }
+
+    @AfterEach
+    void stopBroker() {
+        broker.close();
+    }
+
+    private static void assertEchoes(ConfigurableApplicationContext context) {
+        JmsTemplate template = context.getBean(JmsTemplate.class);
+        template.convertAndSend("requests", "hello");
+        assertEquals("hello", template.receiveAndConvert("responses"));
+    }
+
+    @Test
+    void shouldBeDownWhileTheClientReconnects() throws BrokerStartException {
+        startBroker();
+        try (var context = TestApplication.with(url).and(Echo.class).start()) {
+            assertEchoes(context);
+            assertEquals("UP", health(context, "status.code"));
+
+            stopBroker();
+            awaitHealth(context, "DOWN");
+            assertEquals("connection lost, reconnecting", health(context, "details['error']"));
+
+            startBroker();
+            awaitHealth(context, "UP");
+            assertEchoes(context);
+        }
+    }
+
+    @Test
+    void shouldStartBeforeTheBrokerAndRecoverAfterTheClientGaveUp() throws BrokerStartException {
+        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100").start()) {
+            assertEquals("DOWN", health(context, "status.code"));
+            assertTrue(hasConnectError(context));
+            startBroker();
+            assertEquals("UP", health(context, "status.code"));
+
+            stopBroker();
+            await("client gave up", () -> hasConnectError(context));
+            startBroker();
+
+            awaitHealth(context, "UP");
+            assertRoundTrip(context);
+        }
+    }
+
+    private static boolean hasConnectError(ConfigurableApplicationContext context) {
+        return String.valueOf(health(context, "details['error']")).startsWith("EPONA-1013");
+    }
+
+    /** Without these timeouts, any wait for the broker would hang. */
+    @Test
+    void shouldShutDownWhileTheBrokerIsDown() throws BrokerStartException {
+        startBroker();
+        var context = TestApplication.with(
+                        url + "?requestTimeoutMs=0&resumeTimeoutMs=0", "spring.lifecycle.timeout-per-shutdown-phase=1h")
+                .and(Echo.class)
+                .start();
+        assertEchoes(context);
+        stopBroker();
+        awaitHealth(context, "DOWN");
+
+        assertTimeoutPreemptively(TIMEOUT, context::close);
+    }
+}

@@ -1,0 +1,83 @@
+package io.epona.spring;
+
+import static io.epona.spring.TestApplication.health;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import jakarta.jms.ConnectionFactory;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.support.JmsHeaders;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** With Narayana's own starter. */
+@Tag("slow")
+class XaTest {
+    /** Static, because Narayana opens its log once per JVM. */
+    @TempDir
+    private static Path directory;
+
+    private static TestApplication withNarayana() {
+        return TestApplication.with(
+                "spring.autoconfigure.exclude=",
+                "narayana.node-identifier=test",
+                "narayana.recovery-backoff-period=1",
+                "narayana.log-dir=" + directory);
+    }
+
+    static final class Forwarder {
+        private final JmsTemplate template;
+
+        Forwarder(JmsTemplate template) {
+            this.template = template;
+        }
+
+        @JmsListener(destination = "in")
+        void forward(String text, @Header(JmsHeaders.REDELIVERED) boolean isRedelivered) {
+            template.convertAndSend("out", text + " redelivered=" + isRedelivered);
+            if (!isRedelivered) {
+                throw new IllegalStateException("rolls back the receive and the send");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEnlistTemplateAndListenerInJtaTransactions(boolean isPooled) {
+        try (var context = withNarayana()
+                .and("narayana.messaginghub.enabled=" + isPooled)
+                .and(Forwarder.class)
+                .start()) {
+            JmsTemplate template = context.getBean(JmsTemplate.class);
+            JmsTemplate nonXa = new JmsTemplate(context.getBean("nonXaJmsConnectionFactory", ConnectionFactory.class));
+            nonXa.setReceiveTimeout(TestApplication.TIMEOUT.toMillis());
+            TransactionTemplate transaction = new TransactionTemplate(context.getBean(JtaTransactionManager.class));
+
+            transaction.executeWithoutResult(status -> {
+                template.convertAndSend("in", "rolled back");
+                nonXa.convertAndSend("out", "not enlisted");
+                status.setRollbackOnly();
+            });
+            transaction.executeWithoutResult(status -> template.convertAndSend("in", "committed"));
+
+            assertEquals("not enlisted", nonXa.receiveAndConvert("out"));
+            assertEquals("committed redelivered=true", nonXa.receiveAndConvert("out"));
+            assertEquals("UP", health(context, "status.code"));
+        }
+    }
+
+    @Test
+    void shouldRejectASecondPool() {
+        String report = withNarayana().and("epona.pool.enabled=true").failureReport();
+
+        assertTrue(report.contains("Remove epona.pool.enabled"), report);
+    }
+}
