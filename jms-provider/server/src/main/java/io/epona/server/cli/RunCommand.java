@@ -75,7 +75,7 @@ final class RunCommand implements Callable<Integer>, Verbose {
             paramLabel = "LEVEL",
             description = {
                 "What a send, commit or acknowledgement waits for, unless a message overrides it:",
-                "fsync (the disk), os (the page cache) or memory (no write) (default: fsync)."
+                "fsync waits for the disk, os for the page cache, memory for neither (default: fsync)."
             })
     private Durability durability;
 

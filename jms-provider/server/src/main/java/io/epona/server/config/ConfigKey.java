@@ -4,7 +4,7 @@ import io.epona.protocol.Protocol;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The keys of a broker's configuration, apart from those of single destinations: {@link DestinationKey}. */
+/** The keys of a broker's configuration. Per-destination keys are in {@link DestinationKey}. */
 public enum ConfigKey {
     /** Address. */
     HOST("host", "127.0.0.1", ValueRule.text(), "host name or address to listen on"),
@@ -25,13 +25,13 @@ public enum ConfigKey {
                     + " unset and in use, any free port"),
     /** Directory. */
     DATA("data", "epona-data", ValueRule.path(), "data directory, created if missing"),
-    /** Without a directory. */
+    /** In-memory mode. */
     MEMORY(
             "memory",
             "false",
             ValueRule.flag(),
             "keep everything in memory and ignore `data`"),
-    /** Level. */
+    /** Default durability level. */
     DURABILITY(
             "durability",
             "fsync",
@@ -39,7 +39,7 @@ public enum ConfigKey {
             "default [durability level](durability.md#levels) of sends, commits and acknowledgements"),
     /** Users. */
     USERS("users", "", ValueRule.path(), "[users file](users.md), which enables authentication; without it, all clients are accepted"),
-    /** Rights. */
+    /** Permissions file. */
     RIGHTS(
             "rights",
             "",
@@ -81,9 +81,9 @@ public enum ConfigKey {
             "none",
             ValueRule.oneOf("none", "optional", "required"),
             "whether clients present [certificates](tls.md#client-certificates) (mutual TLS)"),
-    /** Authorities of clients. */
+    /** Trusted CAs for client certificates. */
     TLS_TRUST("tls.trust", "", ValueRule.path(), "truststore: the CAs that may issue client certificates"),
-    /** Grace. */
+    /** Resume grace period. */
     RESUME_GRACE_MS(
             "resumeGraceMs",
             "5000",
@@ -117,13 +117,13 @@ public enum ConfigKey {
             "2097152",
             ValueRule.number(65_536, 1L << 30, "bytes"),
             "flow-control window: how much a session may send before the broker has processed it"),
-    /** Branches. */
+    /** XA transaction timeout. */
     TRANSACTION_TIMEOUT_MS(
             "transactions.timeoutMs",
             "300000",
             ValueRule.number(1, 31_536_000_000L, "ms"),
             "default XA transaction timeout, from start to prepare"),
-    /** Outcomes of branches. */
+    /** Retention of XA outcomes. */
     OUTCOME_RETENTION_MS(
             "transactions.outcomeRetentionMs",
             "3600000",
@@ -154,7 +154,7 @@ public enum ConfigKey {
             "33554432",
             ValueRule.number(65_536, 1L << 30, "bytes"),
             "amount of data waiting for the disk at which producers are blocked"),
-    /** Cluster. */
+    /** Cluster members. */
     CLUSTER_MEMBERS(
             "cluster.members",
             "",
@@ -167,14 +167,14 @@ public enum ConfigKey {
             "",
             ValueRule.number(0, 6, ""),
             "this node's zero-based index in `cluster.members`; usually given on the command line"),
-    /** Common log. */
+    /** Raft log size. */
     CLUSTER_LOG_LENGTH(
             "cluster.logLength",
             "4294967296",
             ValueRule.number(67_108_864, 1L << 50, "bytes"),
             "maximum size of each node's Raft log; a node that falls behind by more than half of it may have to"
                     + " resync"),
-    /** Silence of the leader. */
+    /** Election timeout. */
     CLUSTER_TIMEOUT_MS(
             "cluster.heartbeatTimeoutMs",
             "1000",
@@ -210,7 +210,7 @@ public enum ConfigKey {
             "",
             ValueRule.path(),
             "file whose first line is the password of the node's encrypted keys and keystores"),
-    /** Authorities of nodes. */
+    /** Trusted CAs for node certificates. */
     CLUSTER_TLS_TRUST(
             "cluster.tls.trust",
             "",
@@ -242,12 +242,12 @@ public enum ConfigKey {
         this.meaning = meaning;
     }
 
-    /** Its name in the file. */
+    /** Returns the key's name in the configuration file. */
     public String key() {
         return key;
     }
 
-    /** The value where the file has none; empty for no value. */
+    /** Returns the default value, or an empty string if there is none. */
     String defaultText() {
         return defaultText;
     }
@@ -256,7 +256,7 @@ public enum ConfigKey {
         return rule;
     }
 
-    /** The row of the manual's table. */
+    /** Returns the key's row for the table in the manual. */
     public String row() {
         String shown = defaultText.isEmpty() ? "none" : "`" + defaultText + "`";
         return "| `" + key + "` | " + shown + " | " + rule.allowed() + " | " + rule.unit() + " | " + meaning + " |";

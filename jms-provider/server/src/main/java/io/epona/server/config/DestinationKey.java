@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** The keys of the destinations whose names a pattern fits: {@code destinations.<pattern>.<key>}. */
+/** The per-destination keys, which apply to names that match a pattern: {@code destinations.<pattern>.<key>}. */
 public enum DestinationKey {
     /** Deliveries. */
     MAX_DELIVERIES(
@@ -72,7 +72,7 @@ public enum DestinationKey {
             "0",
             ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
             "maximum age of the oldest message; 0: unlimited"),
-    /** What then. */
+    /** Overflow policy. */
     AT_LIMIT(
             "atLimit",
             DestinationLimits.NONE.atLimit().label(),
@@ -86,7 +86,7 @@ public enum DestinationKey {
             ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
             "how long consumed messages are retained for [replay](replay.md); 0: no retention, unless"
                     + " `retentionBytes` is set"),
-    /** Its limit. */
+    /** Retention size limit. */
     RETENTION_BYTES(
             "retentionBytes",
             "0",
@@ -122,7 +122,7 @@ public enum DestinationKey {
         return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
     }
 
-    /** The last word of its name in the file. */
+    /** Returns the last component of the key's name in the configuration file. */
     public String key() {
         return key;
     }
@@ -131,7 +131,7 @@ public enum DestinationKey {
         return rule;
     }
 
-    /** The row of the manual's table. */
+    /** Returns the key's row for the table in the manual. */
     public String row() {
         String shown = defaultText.isEmpty() ? "none" : "`" + defaultText + "`";
         return "| `" + key + "` | " + shown + " | " + rule.allowed() + " | " + rule.unit() + " | " + meaning + " |";
@@ -141,7 +141,7 @@ public enum DestinationKey {
         return Arrays.stream(values()).filter(each -> each.key.equals(key)).findFirst();
     }
 
-    /** The policy that values make; what is not among them is as by default. */
+    /** Builds the delivery policy from a function that returns a key's value, given the key and its default. */
     static DeliveryPolicy policy(BiFunction<DestinationKey, String, String> values) {
         return new DeliveryPolicy(
                 Integer.parseInt(MAX_DELIVERIES.in(values)),
@@ -153,7 +153,7 @@ public enum DestinationKey {
                 EXPIRY_QUEUE.in(values));
     }
 
-    /** Likewise how much is kept. */
+    /** Builds the destination limits in the same way. */
     static DestinationLimits limits(BiFunction<DestinationKey, String, String> values) {
         return new DestinationLimits(
                 Long.parseLong(MAX_MESSAGES.in(values)),
@@ -162,12 +162,12 @@ public enum DestinationKey {
                 AtLimit.named(AT_LIMIT.in(values)).orElseThrow());
     }
 
-    /** Likewise how long the log keeps what nobody needs any more. */
+    /** Builds the history retention in the same way. */
     static Retention retention(BiFunction<DestinationKey, String, String> values) {
         return new Retention(Long.parseLong(RETENTION_MS.in(values)), Long.parseLong(RETENTION_BYTES.in(values)));
     }
 
-    /** Likewise how messages are found again. */
+    /** Builds the indexing and trace settings in the same way. */
     static Tracking tracking(BiFunction<DestinationKey, String, String> values) {
         return Tracking.of(INDEXED_PROPERTIES.in(values), TRACE.in(values));
     }

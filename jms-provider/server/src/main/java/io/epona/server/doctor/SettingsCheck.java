@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Checks the files, certificate and ports that the configuration refers to. */
 final class SettingsCheck {
-    /** Less than the month ahead at which CAs renew their three-month certificates. */
+    /** Three-month certificates are normally renewed a month before expiry, so by now renewal is overdue. */
     private static final int FEW_DAYS = 14;
 
     private static final String USERS = "users";
