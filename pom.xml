@@ -22,7 +22,7 @@
         </developer>
     </developers>
 
-    <!-- A release says where the project is: see CONTRIBUTING.md. -->
+    <!-- A release sets the project URL: see CONTRIBUTING.md. -->
     <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
         <connection>scm:git:${epona.url}</connection>
         <url>${epona.url}</url>
@@ -59,21 +59,21 @@
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
         <epona.root>${maven.multiModuleProjectDirectory}</epona.root>
         <maven.deploy.skip>false</maven.deploy.skip>
-        <!-- The phase in which config/api is written anew: see CONTRIBUTING.md. -->
+        <!-- The phase in which config/api is regenerated: see CONTRIBUTING.md. -->
         <epona.api.write>none</epona.api.write>
-        <!-- Deadlines of a test or life-cycle method, and of a test JVM. The JVM's own deadline dumps the threads; Surefire's,
-             in seconds, is for a JVM that cannot even do that. -->
+        <!-- Timeouts of a test or life-cycle method, and of a test JVM. The JVM's own timeout dumps the threads; Surefire's,
+             in seconds, is the fallback for a JVM that cannot even do that. -->
         <epona.test.timeout>3m</epona.test.timeout>
         <epona.test.forkTimeout>30m</epona.test.forkTimeout>
         <surefire.timeout>2100</surefire.timeout>
-        <!-- Test JVMs at once: while one waits for a timer, the disk or a child process, the other uses the cores. -->
+        <!-- Concurrent test JVMs: while one waits for a timer, the disk or a child process, the other uses the cores. -->
         <forkCount>2</forkCount>
-        <!-- C2 would take half the CPU time of these short runs. The long ones have it. -->
+        <!-- C2 would take half the CPU time of these short runs. Long runs enable it. -->
         <epona.test.jit>-XX:TieredStopAtLevel=1</epona.test.jit>
         <epona.test.jvm>-ea -Xmx512m ${epona.test.jit} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
 
         <aeron.version>1.51.0</aeron.version>
-        <!-- Agrona is the version that Aeron asks for. -->
+        <!-- Agrona must be the version that Aeron requires. -->
         <agrona.version>2.4.1</agrona.version>
         <archunit.version>1.5.0</archunit.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -277,8 +277,8 @@
                     <artifactId>build-helper-maven-plugin</artifactId>
                     <version>3.6.1</version>
                 </plugin>
-                <!-- Compares the public packages with config/api: the build fails when something that was there is gone or
-                     has changed. A module with an API names this plugin and sets epona.api.packages. -->
+                <!-- Compares the public packages with config/api, and fails the build if a signature was removed or changed.
+                     A module with an API declares this plugin and sets epona.api.packages. -->
                 <plugin>
                     <groupId>jakarta.tck</groupId>
                     <artifactId>sigtest-maven-plugin</artifactId>
@@ -305,8 +305,8 @@
                         </execution>
                     </executions>
                 </plugin>
-                <!-- Generates SBE codecs from src/main/resources/sbe/*.xml; a module that owns a schema names this plugin
-                     and sets epona.sbe.schema. sbe-tool runs in a JVM of its own because Agrona needs a flag there. -->
+                <!-- Generates SBE codecs from src/main/resources/sbe/*.xml. A module that owns a schema declares this plugin
+                     and sets epona.sbe.schema. sbe-tool runs in a forked JVM because Agrona needs a JVM flag there. -->
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-antrun-plugin</artifactId>
@@ -408,10 +408,10 @@
                     <showWarnings>true</showWarnings>
                     <compilerArgs>
                         <arg>-Xlint:all,-processing</arg>
-                        <!-- What Javadoc would warn of. -->
+                        <!-- Reports Javadoc's warnings at compile time. -->
                         <arg>-Xdoclint:html/protected,reference/protected,syntax/protected</arg>
                         <arg>-Werror</arg>
-                        <!-- Joining strings takes no code made at run time, of which a start has some 50 ms. -->
+                        <!-- Avoids invokedynamic string concatenation, whose bootstrap adds about 50 ms to startup. -->
                         <arg>-XDstringConcat=inline</arg>
                     </compilerArgs>
                 </configuration>
@@ -537,9 +537,9 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Client and broker have a module descriptor, so that requiring them resolves SLF4J and the JDK's modules. It is compiled
-             last, against jars, and only the packaged jar has it in effect. The other jars stay automatic modules: through them
-             these two read Agrona, whose module name differs between its versions. -->
+        <!-- Client and broker have a module descriptor, so that requiring them resolves SLF4J and the JDK's modules. It is
+             compiled last, against jars, and takes effect only in the packaged jar. The other jars stay automatic modules:
+             through them these two read Agrona, whose module name differs between its versions. -->
         <profile>
             <id>module-descriptor</id>
             <activation>
@@ -582,7 +582,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Long runs. The modules say which of their tests grow, and by how much. -->
+        <!-- Soak tests. Each module's own profile selects the tests and their duration. -->
         <profile>
             <id>soak</id>
             <properties>
@@ -592,7 +592,7 @@
                 <surefire.timeout>180000</surefire.timeout>
             </properties>
         </profile>
-        <!-- What a repository asks for besides: sources and Javadoc of all that is deployed. See CONTRIBUTING.md. -->
+        <!-- Adds the sources and Javadoc jars that a Maven repository requires. See CONTRIBUTING.md. -->
         <profile>
             <id>release</id>
             <build>
@@ -611,16 +611,16 @@
                                     <rules>
                                         <requireProperty>
                                             <property>epona.url</property>
-                                            <message>Say where the project is: -Depona.url=https://HOST/PATH</message>
+                                            <message>Set the project URL: -Depona.url=https://HOST/PATH</message>
                                             <regex>https://.+</regex>
-                                            <regexMessage>Say where the project is: -Depona.url=https://HOST/PATH</regexMessage>
+                                            <regexMessage>Set the project URL: -Depona.url=https://HOST/PATH</regexMessage>
                                         </requireProperty>
                                     </rules>
                                 </configuration>
                             </execution>
                         </executions>
                     </plugin>
-                    <!-- POMs that are whole by themselves, with the address of this release. -->
+                    <!-- Self-contained POMs, with this release's project URL. -->
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>flatten-maven-plugin</artifactId>
@@ -662,7 +662,7 @@
                         <version>3.11.2</version>
                         <configuration>
                             <skip>${maven.deploy.skip}</skip>
-                            <!-- Modules that are not deployed have none. -->
+                            <!-- Modules that are not deployed have no Javadoc to link to. -->
                             <detectOfflineLinks>false</detectOfflineLinks>
                             <!-- The sources have no module descriptors; only the jars do. -->
                             <legacyMode>true</legacyMode>

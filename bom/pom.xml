@@ -2,14 +2,14 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
 
-    <!-- No parent: whoever imports this would get the versions of all that Epona is built with. -->
+    <!-- No parent POM, so that importing the BOM does not import the versions of Epona's own dependencies. -->
     <groupId>io.epona</groupId>
     <artifactId>epona-bom</artifactId>
     <version>0.1.0-SNAPSHOT</version>
     <packaging>pom</packaging>
 
     <name>Epona BOM</name>
-    <description>The versions of Epona's artifacts that belong together.</description>
+    <description>Bill of materials with matching versions of Epona's artifacts.</description>
     <inceptionYear>2026</inceptionYear>
     <licenses>
         <license>
@@ -22,7 +22,7 @@
             <name>Epona contributors</name>
         </developer>
     </developers>
-    <!-- A release says where the project is: see CONTRIBUTING.md. -->
+    <!-- A release sets the project URL: see CONTRIBUTING.md. -->
     <scm>
         <connection>scm:git:${epona.url}</connection>
         <url>${epona.url}</url>
@@ -114,7 +114,7 @@
     <build>
         <pluginManagement>
             <plugins>
-                <!-- Here as well, so that the whole can be formatted by one command. -->
+                <!-- Declared here as well, so that one command formats all modules. -->
                 <plugin>
                     <groupId>com.diffplug.spotless</groupId>
                     <artifactId>spotless-maven-plugin</artifactId>
@@ -123,7 +123,7 @@
             </plugins>
         </pluginManagement>
         <plugins>
-            <!-- The version of the other modules: it takes the same options. -->
+            <!-- The same version as in the other modules, so that it accepts the same options. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-deploy-plugin</artifactId>

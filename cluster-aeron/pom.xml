@@ -42,7 +42,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- As the root's, with what Aeron needs. -->
+                    <!-- The root POM's options, plus the flag that Aeron needs. -->
                     <argLine>${epona.test.jvm} --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED</argLine>
                 </configuration>
             </plugin>

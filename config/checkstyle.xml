@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Holds the proportions and the bans. Formatting is the formatter's business. There is no list of exempted files. -->
+<!-- Enforces size limits and banned constructs; formatting is left to Spotless. There is no list of exempted files. -->
 <module name="Checker">
     <property name="severity" value="error" />
     <property name="fileExtensions" value="java" />
@@ -14,12 +14,12 @@
         <property name="checks" value="JavadocPackage" />
         <property name="files" value="[\\/]src[\\/](test|fixtures)[\\/]" />
     </module>
-    <!-- Time is passed in, so that tests decide what it is: only the clocks themselves read the wall clock. -->
+    <!-- Time is injected so that tests can control it. Only clock classes read the wall clock. -->
     <module name="SuppressionSingleFilter">
         <property name="id" value="wallClock" />
         <property name="files" value="Clock\.java$" />
     </module>
-    <!-- Standard output belongs to the commands, and in tests to processes that tell their parent how it went. -->
+    <!-- Only commands may use standard output, and test processes that report to their parent. -->
     <module name="SuppressionSingleFilter">
         <property name="id" value="standardStreams" />
         <property name="files" value="[\\/]io[\\/]epona[\\/]server[\\/](cli|journal|message|user)[\\/]|[\\/]src[\\/]test[\\/]" />
@@ -46,7 +46,7 @@
             <property name="max" value="7" />
             <property name="ignoreOverriddenMethods" value="true" />
         </module>
-        <!-- Hashtable is left out: the interfaces of JNDI have it. -->
+        <!-- Hashtable is allowed, because the JNDI interfaces use it. -->
         <module name="IllegalImport">
             <property name="illegalClasses" value="java.util.Vector" />
             <!-- Import Netty and the collections from io.epona.shaded. -->

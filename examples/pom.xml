@@ -47,7 +47,7 @@
             <artifactId>epona-spring-boot-starter</artifactId>
             <version>${project.version}</version>
             <scope>test</scope>
-            <!-- Spring is for the example to resolve, with Boot's BOM. -->
+            <!-- The example resolves Spring itself, with Boot's BOM. -->
             <exclusions>
                 <exclusion>
                     <groupId>*</groupId>

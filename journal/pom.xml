@@ -10,14 +10,14 @@
 
     <artifactId>epona-journal</artifactId>
     <name>Epona journal</name>
-    <description>An append-only log of records, synced in groups.</description>
+    <description>An append-only record log with group commit.</description>
 
     <properties>
         <!-- These tests spend their time in checksums and scans, where C2 pays off. -->
         <epona.test.jit>-XX:TieredStopAtLevel=4</epona.test.jit>
         <epona.sbe.schema>epona-journal.xml</epona.sbe.schema>
         <jmh.version>1.37</jmh.version>
-        <!-- Jazzer loads an agent and native code; that is no news to anybody who reads the build's output. -->
+        <!-- Jazzer loads an agent and native code; these flags suppress the JVM's warnings about that. -->
         <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</epona.fuzz.flags>
     </properties>
 
@@ -134,7 +134,7 @@
                 <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</epona.fuzz.flags>
             </properties>
         </profile>
-        <!-- mvn -Psoak -pl journal -am verify: the model test for as long as epona.minutes says. -->
+        <!-- mvn -Psoak -pl journal -am verify: runs the model test for epona.minutes. -->
         <profile>
             <id>soak</id>
             <build>
@@ -161,8 +161,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Pfuzz -pl journal -am verify: real fuzzing, ten minutes; what it finds it leaves below
-             src/test/resources. -->
+        <!-- mvn -Pfuzz -pl journal -am verify: fuzzes for ten minutes, and saves failing inputs under src/test/resources. -->
         <profile>
             <id>fuzz</id>
             <properties>

@@ -15,11 +15,11 @@
         <!-- Runs from a clone: ./epona perf. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <jmh.version>1.37</jmh.version>
-        <!-- mvn -Pjmh: what to measure, and JMH's options. -->
+        <!-- mvn -Pjmh: the benchmarks to run, and JMH's options. -->
         <jmh.arguments>Selector</jmh.arguments>
     </properties>
 
-    <!-- The harness sees no provider but through jakarta.jms; providers' jars are found when it runs. -->
+    <!-- The harness uses providers only through jakarta.jms, and loads their jars at run time. -->
     <dependencies>
         <dependency>
             <groupId>jakarta.jms</groupId>
@@ -113,7 +113,7 @@
     </build>
 
     <profiles>
-        <!-- mvn -Pjmh -pl perf -am test -DskipTests -Djmh.arguments='Selector -f 1': measures pieces with JMH. -->
+        <!-- mvn -Pjmh -pl perf -am test -DskipTests -Djmh.arguments='Selector -f 1': runs JMH microbenchmarks. -->
         <profile>
             <id>jmh</id>
             <build>

@@ -10,7 +10,7 @@
 
     <artifactId>epona-ra</artifactId>
     <name>Epona resource adapter</name>
-    <description>Plugs Epona into a Jakarta EE server: target/epona-ra-VERSION.rar is deployed as it is.</description>
+    <description>The resource adapter for Jakarta EE servers: deploy target/epona-ra-VERSION.rar.</description>
 
     <properties>
         <!-- A JDK of version 21 or later, for a server that needs it. -->
@@ -30,7 +30,7 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-client</artifactId>
         </dependency>
-        <!-- The server has these interfaces; a second copy would be another type. -->
+        <!-- The server provides these interfaces; a second copy would load as incompatible types. -->
         <dependency>
             <groupId>jakarta.jms</groupId>
             <artifactId>jakarta.jms-api</artifactId>
@@ -48,14 +48,14 @@
             <version>2.0.1</version>
             <scope>provided</scope>
         </dependency>
-        <!-- WildFly has this one, and nobody else needs it. -->
+        <!-- Provided by WildFly; no other server needs it. -->
         <dependency>
             <groupId>org.jboss</groupId>
             <artifactId>jboss-transaction-spi</artifactId>
             <version>8.0.0.Final</version>
             <scope>provided</scope>
         </dependency>
-        <!-- What the client logs goes where every server has its log. -->
+        <!-- Routes the client's log to java.util.logging, which every server captures. -->
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-jdk14</artifactId>
@@ -68,14 +68,14 @@
             <artifactId>epona-broker</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Its showcase of a server is this module's test of one. -->
+        <!-- This module's tests reuse the application server demo. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-server</artifactId>
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- Starts the brokers beside which figures are taken. -->
+        <!-- Starts the other brokers for comparative benchmarks. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-perf</artifactId>
@@ -88,7 +88,7 @@
             <version>4.0.1</version>
             <scope>test</scope>
         </dependency>
-        <!-- Brings tests into a server. -->
+        <!-- Runs tests inside a server. -->
         <dependency>
             <groupId>org.jboss.arquillian.junit5</groupId>
             <artifactId>arquillian-junit5-container</artifactId>
@@ -113,7 +113,7 @@
             <version>1.10.0.Final</version>
             <scope>test</scope>
         </dependency>
-        <!-- The connection pool and the transaction manager of a server, without the server. -->
+        <!-- A server's connection pool and transaction manager, standalone. -->
         <dependency>
             <groupId>org.jboss.ironjacamar</groupId>
             <artifactId>ironjacamar-core-impl</artifactId>
@@ -219,7 +219,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- target/epona-ra-VERSION.rar is what a server deploys. -->
+            <!-- Builds the deployable target/epona-ra-VERSION.rar. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-assembly-plugin</artifactId>
@@ -239,7 +239,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- The archive of the server stays in Maven's local repository. -->
+            <!-- The server's archive is cached in Maven's local repository. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
@@ -281,7 +281,7 @@
                     <argLine>${epona.test.jvm}</argLine>
                     <trimStackTrace>false</trimStackTrace>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
-                    <!-- With the other tests', for who counts them. -->
+                    <!-- Beside Surefire's reports, so that the test summary counts them. -->
                     <reportsDirectory>${project.build.directory}/surefire-reports</reportsDirectory>
                     <classpathDependencyExcludes>org.slf4j:slf4j-jdk14</classpathDependencyExcludes>
                     <includes>
@@ -303,7 +303,7 @@
                             <goal>verify</goal>
                         </goals>
                     </execution>
-                    <!-- Arquillian takes its part for a server from the class path. -->
+                    <!-- Arquillian picks its container adapter from the class path. -->
                     <execution>
                         <id>within-wildfly</id>
                         <goals>
@@ -369,7 +369,7 @@
     </build>
 
     <profiles>
-        <!-- Further servers, which are as large and take as long. -->
+        <!-- Additional application servers, each as large and slow as the default one. -->
         <profile>
             <id>servers</id>
             <properties>
@@ -424,7 +424,7 @@
                                     </artifactItems>
                                 </configuration>
                             </execution>
-                            <!-- WildFly and Payara have this database, the others do not. -->
+                            <!-- WildFly and Payara bundle this database; the others do not. -->
                             <execution>
                                 <id>copy-database</id>
                                 <phase>pre-integration-test</phase>

@@ -11,7 +11,7 @@
     <artifactId>epona-tck-tests</artifactId>
 
     <name>Epona conformance tests</name>
-    <description>Tests of a Jakarta Messaging 3.1 provider, in the order of the specification, through jakarta.jms only.</description>
+    <description>Conformance tests for a Jakarta Messaging 3.1 provider, by chapter of the specification, through jakarta.jms only.</description>
 
     <properties>
         <epona.testClasses>test-classes</epona.testClasses>
@@ -43,10 +43,10 @@
     </dependencies>
 
     <build>
-        <!-- What a profile adds must not be found by a later build without it. -->
+        <!-- Each profile has its own output directory, so that a later build without it does not find its classes. -->
         <testOutputDirectory>${project.build.directory}/${epona.testClasses}</testOutputDirectory>
         <plugins>
-            <!-- There is nothing but tests. -->
+            <!-- This module has only tests. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
@@ -80,8 +80,8 @@
     </build>
 
     <profiles>
-        <!-- The same tests against an embedded Apache ActiveMQ Artemis, to see that they ask for what the specification
-             says. See README.md. -->
+        <!-- Runs the same tests against an embedded Apache ActiveMQ Artemis, to check that they require only what the
+             specification does. See README.md. -->
         <profile>
             <id>artemis</id>
             <properties>
@@ -168,8 +168,8 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The suite of the Jakarta Messaging project itself. Its artifact, jakarta.tck:jms-tck, must be obtainable: no
-             other build needs it. See README.md. -->
+        <!-- The Jakarta Messaging project's own TCK. Its artifact, jakarta.tck:jms-tck, must be available; no other build
+             needs it. See README.md. -->
         <profile>
             <id>tck</id>
             <properties>
@@ -179,12 +179,12 @@
                 <jms-tck.version>11.0.0</jms-tck.version>
                 <jms-tck.common.version>11.1.0</jms-tck.common.version>
                 <jms-tck.timeoutMs>10000</jms-tck.timeoutMs>
-                <!-- What the suite was written for. -->
+                <!-- The version that the TCK was written for. -->
                 <junit.version>5.11.4</junit.version>
             </properties>
             <dependencies>
-                <!-- What these two bring along is for application servers. The suite asks for a candidate of `common` that
-                     has a broken class of foreign messages. -->
+                <!-- The transitive dependencies of these two are for application servers. The TCK depends on a release
+                     candidate of `common` whose foreign message class is broken. -->
                 <dependency>
                     <groupId>jakarta.tck</groupId>
                     <artifactId>jms-tck</artifactId>
@@ -262,7 +262,7 @@
                                     <goal>verify</goal>
                                 </goals>
                                 <configuration>
-                                    <!-- -DskipTests leaves out the tests of the other modules only. -->
+                                    <!-- -DskipTests skips only the other tests, not the TCK. -->
                                     <skipTests>false</skipTests>
                                     <dependenciesToScan>
                                         <dependency>jakarta.tck:jms-tck</dependency>
@@ -281,13 +281,13 @@
                                         <vehicle>standalone</vehicle>
                                         <user>j2ee</user>
                                         <password>j2ee</password>
-                                        <!-- What the suite puts into its object messages. -->
+                                        <!-- The classes that the TCK puts into object messages. -->
                                         <io.epona.jms.objectClasses>java.lang.*,java.util.*,com.sun.ts.**</io.epona.jms.objectClasses>
                                         <jms_timeout>${jms-tck.timeoutMs}</jms_timeout>
                                     </systemPropertyVariables>
                                     <properties>
-                                        <!-- In another order tests meet what others leave behind; some wait without a
-                                             limit for what does not come. -->
+                                        <!-- In any other order, tests see state left by others, and some wait forever for a
+                                             message. -->
                                         <configurationParameters>
                                             junit.jupiter.testmethod.order.default = org.junit.jupiter.api.MethodOrderer$MethodName
                                             junit.jupiter.execution.timeout.testable.method.default = 240 s

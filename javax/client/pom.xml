@@ -23,7 +23,7 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-protocol</artifactId>
         </dependency>
-        <!-- Not jakarta.jms-api 2.0, which Maven would replace with version 3 wherever something else asks for that. -->
+        <!-- Not jakarta.jms-api 2.0, which Maven would replace with version 3 if another dependency requires that. -->
         <dependency>
             <groupId>javax.jms</groupId>
             <artifactId>javax.jms-api</artifactId>

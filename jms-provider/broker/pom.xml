@@ -11,7 +11,7 @@
 
     <artifactId>epona-broker</artifactId>
     <name>Epona broker</name>
-    <description>The broker of Epona, to run within an application or as a process of its own.</description>
+    <description>The Epona broker, embedded in an application or as a standalone process.</description>
 
     <properties>
         <epona.sbe.schema>epona-effects.xml</epona.sbe.schema>
@@ -80,7 +80,7 @@
     </build>
 
     <profiles>
-        <!-- mvn -Psoak -pl jms-provider/broker -am verify: the seeded tests, each as long as epona.minutes says. -->
+        <!-- mvn -Psoak -pl jms-provider/broker -am verify: runs each seeded test for epona.minutes. -->
         <profile>
             <id>soak</id>
             <build>

@@ -11,7 +11,7 @@
 
     <artifactId>epona-client</artifactId>
     <name>Epona client</name>
-    <description>The Jakarta Messaging 3.1 client of Epona, which reconnects by itself.</description>
+    <description>Epona's Jakarta Messaging 3.1 client, with automatic reconnect.</description>
 
     <properties>
         <epona.api.packages>io.epona.jms,io.epona.jms.admin,io.epona.jms.destination,io.epona.jms.jndi</epona.api.packages>

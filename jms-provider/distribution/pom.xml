@@ -124,7 +124,7 @@
                             <includedScopes>compile,runtime</includedScopes>
                             <excludedArtifacts>^epona-(?!shaded).*</excludedArtifacts>
                             <failOnMissing>true</failOnMissing>
-                            <!-- What other POMs name may have changed. -->
+                            <!-- Always regenerate, because the dependencies in other POMs may have changed. -->
                             <force>true</force>
                         </configuration>
                     </execution>

@@ -11,7 +11,7 @@
 
     <artifactId>epona-protocol</artifactId>
     <name>Epona protocol</name>
-    <description>What Epona's client and broker agree on: frames, message encoding, connection URI.</description>
+    <description>The protocol shared by Epona's client and broker: frames, message encoding, connection URI.</description>
 
     <properties>
         <epona.sbe.schema>epona-wire.xml</epona.sbe.schema>

@@ -195,7 +195,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <executions>
-                    <!-- Some of the tests again, with a second broker that follows: in the end both must have the same. -->
+                    <!-- Reruns some tests with a second broker as a follower. Both must end in the same state. -->
                     <execution>
                         <id>twin</id>
                         <goals>
@@ -213,12 +213,12 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- target/epona-server-*.jar and target/lib are what the launcher runs. -->
+            <!-- The launcher runs target/epona-server-*.jar with target/lib. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
-                    <!-- What traces the application of a test. -->
+                    <!-- The agent that instruments the application in the tracing test. -->
                     <execution>
                         <id>copy-tracing-agent</id>
                         <phase>process-test-classes</phase>
@@ -273,7 +273,8 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The tests that always run, for long: 2,000 kills, an hour of cluster faults, the whole XA crash matrix, and a backlog of ten million messages (11 GB on disk). -->
+        <!-- Long versions of the regular tests: 2,000 kills, an hour of cluster faults, the whole XA crash matrix, and a
+             backlog of ten million messages (11 GB on disk). -->
         <profile>
             <id>soak</id>
             <properties>

@@ -25,7 +25,7 @@ import org.apache.activemq.artemis.jms.client.ActiveMQDestination;
 import org.apache.activemq.artemis.jms.client.ActiveMQQueueConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQTopicConnectionFactory;
 
-/** An embedded broker, on disk, over TCP. What it is known to do otherwise is listed in {@code differences.txt}. */
+/** An embedded Artemis broker, persistent and over TCP. Its known deviations are listed in {@code differences.txt}. */
 final class ArtemisProvider implements Provider {
     private EmbeddedActiveMQ broker;
     private String url;
@@ -44,7 +44,7 @@ final class ArtemisProvider implements Provider {
                 .setLargeMessagesDirectory(directory.resolve("large").toString())
                 .setPagingDirectory(directory.resolve("paging").toString())
                 .addAcceptorConfiguration("tcp", url)
-                // Its default gives up on a message after ten deliveries and sends it nowhere.
+                // By default, Artemis discards a message after ten delivery attempts.
                 .addAddressSetting("#", new AddressSettings().setMaxDeliveryAttempts(-1));
         broker = new EmbeddedActiveMQ();
         broker.setConfiguration(configuration);

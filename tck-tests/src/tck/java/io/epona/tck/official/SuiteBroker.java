@@ -15,14 +15,14 @@ import java.util.Set;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
-/** Runs a broker, on disk and over TCP, for as long as the suite runs, and tells the suite about {@link SuiteObjects}. */
+/** Runs a persistent broker over TCP for the duration of the TCK, and registers {@link SuiteObjects} with it. */
 public final class SuiteBroker implements LauncherSessionListener {
     /** The system property with the URI of the broker. */
     static final String URI_PROPERTY = "io.epona.tck.uri";
 
     private EponaBroker broker;
 
-    /** JUnit finds the class as a service and calls this. */
+    /** Called by JUnit's service loader. */
     public SuiteBroker() {}
 
     @Override

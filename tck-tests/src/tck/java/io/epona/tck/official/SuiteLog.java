@@ -13,8 +13,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Collects what the suite says about a test in {@code jms-tck.log}, in the directory for temporary files. The suite's
- * exceptions have no causes; they are here only.
+ * Writes the TCK's log for each test to {@code jms-tck.log} in the temporary directory. The TCK's exceptions omit their
+ * causes, which appear only in this log.
  */
 final class SuiteLog implements TestExecutionListener {
     private final PrintWriter writer;

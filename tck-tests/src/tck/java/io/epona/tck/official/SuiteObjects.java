@@ -10,12 +10,12 @@ import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicConnectionFactory;
 
-/** Gives the suite its destinations and connection factories, by the names that it uses. The suite makes the instance. */
+/** Provides the TCK's destinations and connection factories by name. The TCK instantiates this class. */
 public final class SuiteObjects implements TSJMSObjectsInterface {
     /** The one factory that the suite expects to set a client id. */
     private static final String WITH_CLIENT_ID = "DURABLE_SUB_CONNECTION_FACTORY";
 
-    /** The suite looks the class up by name and calls this. */
+    /** Called reflectively by the TCK. */
     public SuiteObjects() {}
 
     @Override

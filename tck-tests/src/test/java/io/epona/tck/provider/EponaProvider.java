@@ -12,7 +12,7 @@ import jakarta.jms.TopicConnectionFactory;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** A broker of this project in this JVM, on disk, over TCP. There are no differences. */
+/** An embedded Epona broker, persistent and over TCP. It has no known deviations from the specification. */
 final class EponaProvider implements Provider {
     private EponaBroker broker;
 

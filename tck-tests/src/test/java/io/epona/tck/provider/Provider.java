@@ -17,7 +17,7 @@ import java.util.Set;
  * and {@link #close} last; any thread may call the other methods in between.
  */
 public interface Provider extends AutoCloseable {
-    /** Starts a broker that keeps what it stores below the directory, which exists and is empty. */
+    /** Starts a broker that stores its data in the directory, which exists and is empty. */
     void start(Path directory) throws Exception;
 
     ConnectionFactory connectionFactory();
@@ -26,7 +26,7 @@ public interface Provider extends AutoCloseable {
 
     TopicConnectionFactory topicConnectionFactory();
 
-    /** A factory whose connections have this client id from the start. */
+    /** Returns a factory whose connections have this client id preconfigured. */
     ConnectionFactory connectionFactoryWithClientId(String clientId);
 
     /** A queue of this name, empty if the name is new. */
@@ -36,9 +36,10 @@ public interface Provider extends AutoCloseable {
     Topic topic(String name) throws JMSException;
 
     /**
-     * The tests in which this provider is known not to do what the specification says: {@code Class.method}, or {@code
-     * Class.method[case]} with the display name of one case of a parameterised test, or {@code Class[name]} of a dynamic one.
-     * Each must fail: one that passes is an error, too, unless a question mark follows, as for what depends on timing.
+     * Returns the tests in which this provider is known to deviate from the specification: {@code Class.method},
+     * {@code Class.method[case]} with the display name of one case of a parameterised test, or {@code Class[name]} for
+     * a dynamic test. A listed test that passes is an error, unless its entry ends in a question mark, as for
+     * timing-dependent failures.
      */
     Set<String> differences();
 

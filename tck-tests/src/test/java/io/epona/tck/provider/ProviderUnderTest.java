@@ -32,7 +32,7 @@ public final class ProviderUnderTest implements AutoCloseable {
         }
     }
 
-    /** The one of this JVM, started if this is the first call. */
+    /** Returns this JVM's provider, starting it on the first call. */
     public static Provider of(ExtensionContext context) {
         return context.getRoot()
                 .getStore(NAMESPACE)

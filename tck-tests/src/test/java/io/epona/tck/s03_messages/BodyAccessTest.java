@@ -83,8 +83,8 @@ class BodyAccessTest extends ConformanceTest {
 
         for (Class<?> type : TYPES) {
             boolean isAssignable = assignable.contains(type);
-            // Of maps and bytes, the specification names their type and Object; what else their classes are is left
-            // open.
+            // For map and bytes messages, the specification names only the body type and Object; other supertypes are
+            // unspecified.
             if ((kind.equals("map") || kind.equals("bytes")) && type == Serializable.class) {
                 continue;
             }

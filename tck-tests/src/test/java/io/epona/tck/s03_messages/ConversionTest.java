@@ -182,7 +182,7 @@ class ConversionTest extends ConformanceTest {
 
         checkNull(thrown, () -> read.read(received));
         if (thrown == NumberFormatException.class) {
-            // A value stays where it is when reading it threw this exception; of others nothing is said.
+            // After this exception the stream must not have advanced; for other exceptions that is unspecified.
             assertNull(received.readString());
             assertEquals("end", received.readString());
         }

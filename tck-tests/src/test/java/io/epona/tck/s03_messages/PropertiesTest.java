@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Section 3.5, message properties, but for the conversions of their values. */
+/** Section 3.5, message properties, except for value conversions. */
 class PropertiesTest extends ConformanceTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"a", "A", "_a", "$a", "a1", "a_b$c", "größe", "name_of_some_length_with_digits_0123456789"})

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Section 3.8, message selection. What selectors say of one message, {@link Horse}, is in {@code selectors.txt} as T, F or,
- * for unknown, U; those that are not well-formed are in {@code malformed-selectors.txt}.
+ * Section 3.8, message selection. {@code selectors.txt} lists selectors with their result for the sample message
+ * {@link Horse}: T, F, or U for unknown. Invalid selectors are in {@code malformed-selectors.txt}.
  */
 class SelectorTest extends ConformanceTest {
     static Stream<Arguments> selectors() throws IOException {

@@ -126,7 +126,7 @@ class TemporaryDestinationTest extends ConformanceTest {
 
         connection.close();
 
-        // The connection may end a little before what belonged to it does.
+        // The broker may delete the temporary queue shortly after the connection has closed.
         await("the end of the queue", () -> {
             try {
                 send(other, queue, "gone");

@@ -115,7 +115,7 @@ class ClosedObjectsTest extends ConformanceTest {
                 "closed queue session",
                 session,
                 Set.of(QueueSession.class),
-                // Those of topics are refused by a queue session whether it is closed or not.
+                // A queue session rejects the topic methods whether it is closed or not.
                 Set.of(
                         "close",
                         "run",
@@ -223,7 +223,7 @@ class ClosedObjectsTest extends ConformanceTest {
                 "closed context",
                 context,
                 Set.of(JMSContext.class),
-                // That a closed one refuses these, the documentation of the interface does not say.
+                // The interface's Javadoc does not require a closed context to reject these.
                 Set.of("close", "getAutoStart", "setAutoStart", "getSessionMode", "getTransacted", "createProducer"));
     }
 

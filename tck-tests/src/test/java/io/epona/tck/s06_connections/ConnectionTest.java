@@ -167,7 +167,7 @@ class ConnectionTest extends ConformanceTest {
                 isReceiving.countDown();
                 return consumer.receive();
             } catch (IllegalStateException e) {
-                // The consumer was closed before the call had begun to wait, which is the same to the application.
+                // The consumer was closed before the call began to wait, which is equivalent for the application.
                 return null;
             } catch (JMSException e) {
                 throw new AssertionError(e);

@@ -185,7 +185,7 @@ class AsynchronousSendTest extends ConformanceTest {
         void run() throws Exception;
     }
 
-    /** What the call does in the completion listener of a send through the producer. */
+    /** Runs the call in the completion listener of a send through the producer, and returns what it throws. */
     private static Exception inCompletion(MessageProducer producer, Message message, SessionCall call)
             throws Exception {
         CompletableFuture<Exception> outcome = new CompletableFuture<>();

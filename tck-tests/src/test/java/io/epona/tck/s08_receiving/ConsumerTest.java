@@ -61,7 +61,7 @@ class ConsumerTest extends ConformanceTest {
         send(session, queue, "there");
         MessageConsumer consumer = session.createConsumer(queue);
 
-        // The specification does not say how soon a message is there; that it can be had this way at all, it does.
+        // The specification does not say how soon a message is available, only that receiveNoWait can return it.
         await("message", () -> consumer.receiveNoWait() != null);
     }
 
@@ -289,7 +289,7 @@ class ConsumerTest extends ConformanceTest {
                 isReceiving.countDown();
                 return consumer.receive();
             } catch (IllegalStateException e) {
-                // The consumer was closed before the call had begun to wait, which is the same to the application.
+                // The consumer was closed before the call began to wait, which is equivalent for the application.
                 return null;
             } catch (JMSException e) {
                 throw new AssertionError(e);

@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Calls every method of an interface with arguments that are valid in themselves. */
+/** Calls every method of an interface with valid arguments. */
 public final class Calls {
     private final Map<Class<?>, Object> arguments = new HashMap<>();
 
-    /** Arguments: these destinations and this message; other types have values of their own. */
+    /** Uses these destinations and this message as arguments; other parameter types get fixed values. */
     public Calls(Queue queue, Topic topic, Message message) {
         arguments.put(jakarta.jms.Destination.class, topic);
         arguments.put(Queue.class, queue);
@@ -45,7 +45,7 @@ public final class Calls {
         });
     }
 
-    /** The methods of these interfaces, inherited ones included, but for those with these names. */
+    /** Returns the methods of these interfaces, including inherited ones, except those with the given names. */
     public static List<Method> methods(Set<Class<?>> types, Set<String> except) {
         return types.stream()
                 .flatMap(type -> Arrays.stream(type.getMethods()))
@@ -57,7 +57,7 @@ public final class Calls {
                 .toList();
     }
 
-    /** The method as an application writes it. */
+    /** Formats the method's name and parameter types. */
     public static String describe(Method method) {
         String parameters = Arrays.stream(method.getParameterTypes())
                 .map(Class::getSimpleName)
@@ -65,7 +65,7 @@ public final class Calls {
         return method.getDeclaringClass().getSimpleName() + "." + method.getName() + "(" + parameters + ")";
     }
 
-    /** Calls it; what it throws is what this throws. */
+    /** Invokes the method, and rethrows its exception unwrapped. */
     public Object call(Object target, Method method) throws Throwable {
         Object[] values =
                 Arrays.stream(method.getParameterTypes()).map(this::argument).toArray();

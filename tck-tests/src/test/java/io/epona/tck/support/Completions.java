@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A completion listener that a test can wait for. Any thread. */
+/** A completion listener that a test can wait for. Thread-safe. */
 public final class Completions implements CompletionListener {
     private final BlockingQueue<Object> outcomes = new LinkedBlockingQueue<>();
 
@@ -23,14 +23,14 @@ public final class Completions implements CompletionListener {
         outcomes.add(exception);
     }
 
-    /** The message of the next send, which must have succeeded. */
+    /** Waits for the next completion, which must be a success, and returns its message. */
     public Message next() throws InterruptedException {
         Object outcome = outcomes.poll(ConformanceTest.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         assertNotNull(outcome, "no completion");
         return assertInstanceOf(Message.class, outcome);
     }
 
-    /** How many have come and were not asked for. */
+    /** Returns the number of completions that have not been taken yet. */
     public int count() {
         return outcomes.size();
     }

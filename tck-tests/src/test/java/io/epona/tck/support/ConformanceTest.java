@@ -28,16 +28,16 @@ import org.junit.jupiter.api.function.Executable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A test of a section of the specification. All classes share one broker; each test has destinations, names and connections
- * of its own, so that tests do not meet. What a test opens here is closed after it.
+ * Base class for the tests of a section of the specification. All classes share one broker; each test is isolated by
+ * its own destinations, names and connections. Resources opened through this class are closed after the test.
  */
 @ExtendWith(ProviderExtension.class)
 @Timeout(60)
 public abstract class ConformanceTest {
-    /** Milliseconds until what should come counts as missing. */
+    /** Timeout for an expected event, in milliseconds. */
     protected static final long TIMEOUT_MS = 10_000;
 
-    /** Milliseconds to wait for what should not come, where nothing that comes later could show it. */
+    /** How long to wait to show that an event does not occur, where no later event could prove it, in milliseconds. */
     protected static final long SILENCE_MS = 150;
 
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -45,7 +45,7 @@ public abstract class ConformanceTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private Provider provider;
 
-    /** For the extension. */
+    /** Called by the extension. */
     final void provider(Provider underTest) {
         provider = underTest;
     }
@@ -55,7 +55,7 @@ public abstract class ConformanceTest {
         return provider;
     }
 
-    /** Closes this after the test, before what was given earlier. */
+    /** Closes the resource after the test, in reverse order of registration. */
     protected final <T extends AutoCloseable> T closing(T resource) {
         opened.push(resource);
         return resource;
@@ -68,7 +68,7 @@ public abstract class ConformanceTest {
         }
     }
 
-    /** A test of a factory; the provider's differences name it {@code Class[name]}. */
+    /** Creates a dynamic test, which the provider's differences list as {@code Class[name]}. */
     protected final DynamicTest dynamic(String name, Executable test) {
         boolean isKnown = provider.differences().contains(getClass().getSimpleName() + "[" + name + "]");
         return DynamicTest.dynamicTest(name, isKnown ? () -> fail(name, test) : test);
@@ -88,12 +88,12 @@ public abstract class ConformanceTest {
         return prefix + "-" + getClass().getSimpleName() + "-" + NAMES.incrementAndGet();
     }
 
-    /** A queue for this call alone. */
+    /** Returns a queue with a unique name. */
     protected final Queue queue() throws JMSException {
         return provider.queue(uniqueName("queue"));
     }
 
-    /** A topic for this call alone. */
+    /** Returns a topic with a unique name. */
     protected final Topic topic() throws JMSException {
         return provider.topic(uniqueName("topic"));
     }
@@ -147,36 +147,36 @@ public abstract class ConformanceTest {
         }
     }
 
-    /** The next message, which must come. */
+    /** Returns the next message; fails on timeout. */
     protected static Message receive(MessageConsumer consumer) throws JMSException {
         Message message = consumer.receive(TIMEOUT_MS);
         assertNotNull(message, "no message");
         return message;
     }
 
-    /** The text of the next message, which must come. */
+    /** Returns the text of the next message; fails on timeout. */
     protected static String receiveText(MessageConsumer consumer) throws JMSException {
         return ((TextMessage) receive(consumer)).getText();
     }
 
-    /** The next message, which must come. */
+    /** Returns the next message; fails on timeout. */
     protected static Message receive(JMSConsumer consumer) {
         Message message = consumer.receive(TIMEOUT_MS);
         assertNotNull(message, "no message");
         return message;
     }
 
-    /** Nothing is to come. */
+    /** Asserts that no message arrives. */
     protected static void assertNothing(MessageConsumer consumer) throws JMSException {
         assertNull(consumer.receive(SILENCE_MS), "a message came");
     }
 
-    /** Nothing is to come. */
+    /** Asserts that no message arrives. */
     protected static void assertNothing(JMSConsumer consumer) {
         assertNull(consumer.receive(SILENCE_MS), "a message came");
     }
 
-    /** Sends the message and gives what a consumer gets of it. */
+    /** Sends the message, and returns it as a consumer receives it. */
     protected final Message sendAndReceive(Session session, Message message) throws JMSException {
         Queue queue = queue();
         try (var producer = session.createProducer(queue);

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages of a provider that there is not: header fields are kept under the names of their getters, properties under {@code
- * property.name}. Of bodies, {@code getText} and {@code getObject} are kept likewise, a map under {@code map}, the values of
- * a stream under {@code values} and bytes under {@code bytes}.
+ * Messages of a fictitious provider, backed by a map. Header fields are stored under the names of their getters, and
+ * properties under {@code property.name}. Bodies are stored under {@code getText}, {@code getObject}, {@code map},
+ * {@code values} (streams) or {@code bytes}.
  */
 public final class ForeignMessage implements InvocationHandler {
     private static final String PROPERTY = "property.";
@@ -25,7 +25,7 @@ public final class ForeignMessage implements InvocationHandler {
         this.state = state;
     }
 
-    /** A message of this type over this state. */
+    /** Creates a message of this type that is backed by this map. */
     public static <M extends Message> M of(Class<M> type, Map<String, Object> state) {
         return type.cast(Proxy.newProxyInstance(
                 ForeignMessage.class.getClassLoader(), new Class<?>[] {type}, new ForeignMessage(state)));

@@ -10,7 +10,7 @@ import jakarta.jms.Session;
 public final class Horse {
     private Horse() {}
 
-    /** Sends it, with priority 4 and not persistent. */
+    /** Sends the sample message, non-persistent and with priority 4. */
     public static void sendTo(Session session, Queue queue) throws JMSException {
         Message message = session.createMessage();
         message.setJMSType("horse");

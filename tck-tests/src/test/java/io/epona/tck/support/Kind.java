@@ -6,7 +6,7 @@ import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.StreamMessage;
 
-/** The types of values of sections 3.5.2 and 3.11.3: how each is written and read, and as what it can be read. */
+/** The value types of sections 3.5.2 and 3.11.3: how each is written and read, and the types that it converts to. */
 public enum Kind {
     BOOLEAN(
             true,
@@ -160,17 +160,17 @@ public enum Kind {
         return count < 0 ? null : java.util.Arrays.copyOf(buffer, count);
     }
 
-    /** A value of this type; to be read as another, text has to be such a value. */
+    /** Returns a sample value of this type; for strings, one that can be parsed as the type to be read. */
     public Object sampleFor(Kind read) {
         return this == STRING && read == BOOLEAN ? "true" : sample;
     }
 
-    /** Whether the tables allow this. */
+    /** Whether the conversion tables allow reading this type as the given one. */
     public boolean isReadableAs(Kind read) {
         return readableAs.charAt(read.ordinal()) == '+';
     }
 
-    /** What reading gives, where it is allowed. */
+    /** Returns the expected result of an allowed conversion. */
     public Object expectedAs(Kind read) {
         Object written = sampleFor(read);
         return switch (read) {
@@ -186,7 +186,7 @@ public enum Kind {
         };
     }
 
-    /** Whether properties have this type. */
+    /** Whether this is a valid property type. */
     public boolean isPropertyType() {
         return propertyWriter != null;
     }

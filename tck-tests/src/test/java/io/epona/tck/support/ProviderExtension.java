@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
-/** Gives tests the provider, and turns failures that the provider is known for into skipped tests. */
+/** Injects the provider into tests, and reports its known failures as skipped tests. */
 final class ProviderExtension implements BeforeEachCallback, TestExecutionExceptionHandler, AfterTestExecutionCallback {
     @Override
     public void beforeEach(ExtensionContext context) {

@@ -1,6 +1,6 @@
 package io.epona.tck.support;
 
-/** The wall clock that the provider, which is in this JVM, stamps messages with. */
+/** The wall clock that the in-process provider uses for message timestamps. */
 public final class TestClock {
     private TestClock() {}
 
