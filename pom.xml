@@ -41,8 +41,8 @@
         <module>cluster-aeron</module>
         <module>jms-provider/server</module>
         <module>ra-adapter</module>
-        <module>javax/client</module>
-        <module>javax/ra</module>
+        <module>javax/client-javax</module>
+        <module>javax/ra-javax</module>
         <module>spring-boot-starter</module>
         <module>junit</module>
         <module>jms-provider/distribution</module>
@@ -160,6 +160,11 @@
                 <groupId>jakarta.jms</groupId>
                 <artifactId>jakarta.jms-api</artifactId>
                 <version>${jms-api.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>javax.jms</groupId>
+                <artifactId>javax.jms-api</artifactId>
+                <version>2.0.1</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>

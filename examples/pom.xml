@@ -17,7 +17,7 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <skipTests>false</skipTests>
         <!-- The directories whose first command every build runs. The profile "examples" runs all commands of all. -->
-        <epona.examples>plain-jms,spring-boot</epona.examples>
+        <epona.examples>plain-jms,javax,spring-boot</epona.examples>
         <epona.examples.allCommands>false</epona.examples.allCommands>
         <!-- The first run downloads a framework. -->
         <epona.test.timeout>20m</epona.test.timeout>
@@ -54,6 +54,12 @@
                     <artifactId>*</artifactId>
                 </exclusion>
             </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-client-javax</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.epona</groupId>

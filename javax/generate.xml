@@ -36,7 +36,7 @@
         </to-javax>
         <to-javax todir="${javax.testSources}">
             <fileset dir="${epona.root}/tck-tests/src/test" />
-            <fileset dir="${epona.root}/javax/client/src/test" includes="**/JakartaPeer.java" />
+            <fileset dir="${epona.root}/javax/client-javax/src/test" includes="**/JakartaPeer.java" />
         </to-javax>
     </target>
 
@@ -44,5 +44,8 @@
         <to-javax todir="${javax.sources}">
             <fileset dir="${epona.root}/ra-adapter/src/main" includes="java/**,resources/**,rar/**" />
         </to-javax>
+        <!-- A Jakarta WildFly cannot parse this optional element's javax credential type, and would fail before ServerCheck can say
+             why. -->
+        <replaceregexp file="${javax.sources}/rar/META-INF/ra.xml" encoding="UTF-8" flags="s" match="\s*&lt;authentication-mechanism&gt;.*&lt;/authentication-mechanism&gt;" replace="" />
     </target>
 </project>

@@ -49,6 +49,25 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <!-- The source of the JMS 2.0 client's jars, too: as a dependency, it would share a class path with the other client. -->
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-ra-javax</artifactId>
+            <version>${project.version}</version>
+            <type>rar</type>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>javax.jms</groupId>
+            <artifactId>javax.jms-api</artifactId>
+            <scope>provided</scope>
+        </dependency>
         <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit</artifactId>
@@ -121,7 +140,7 @@
                         <configuration>
                             <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                             <thirdPartyFilename>README.txt</thirdPartyFilename>
-                            <includedScopes>compile,runtime</includedScopes>
+                            <includedScopes>compile,runtime,provided</includedScopes>
                             <excludedArtifacts>^epona-(?!shaded).*</excludedArtifacts>
                             <failOnMissing>true</failOnMissing>
                             <!-- What other POMs name may have changed. -->
@@ -173,7 +192,7 @@
                                 <data>
                                     <type>archive</type>
                                     <src>${project.build.directory}/epona-${epona.release}.tar.gz</src>
-                                    <includes>*/bin/**,*/lib/**,*/jakarta-ee/**</includes>
+                                    <includes>*/bin/**,*/lib/**,*/jakarta-ee/**,*/javax/**</includes>
                                     <mapper>
                                         <type>perm</type>
                                         <strip>1</strip>

@@ -104,5 +104,66 @@
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </dependencySet>
+        <!-- JMS 2.0: the adapter, and a complete class path for the client, apart from the Jakarta client in lib. -->
+        <dependencySet>
+            <outputDirectory>javax</outputDirectory>
+            <scope>provided</scope>
+            <includes>
+                <include>io.epona:epona-ra-javax:rar</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
+        <dependencySet>
+            <outputDirectory>javax/lib</outputDirectory>
+            <scope>provided</scope>
+            <includes>
+                <include>io.epona:epona-ra-javax:rar</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <unpack>true</unpack>
+            <unpackOptions>
+                <includes>
+                    <include>*.jar</include>
+                </includes>
+                <excludes>
+                    <exclude>epona-ra-*</exclude>
+                    <exclude>slf4j-jdk14-*</exclude>
+                </excludes>
+            </unpackOptions>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
+        <dependencySet>
+            <outputDirectory>javax/lib</outputDirectory>
+            <scope>provided</scope>
+            <includes>
+                <include>javax.jms:javax.jms-api</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
+        <dependencySet>
+            <outputDirectory>licenses/javax.jms-api</outputDirectory>
+            <scope>provided</scope>
+            <includes>
+                <include>javax.jms:javax.jms-api</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <unpack>true</unpack>
+            <unpackOptions>
+                <includes>
+                    <include>META-INF/LICENSE.txt</include>
+                </includes>
+            </unpackOptions>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
     </dependencySets>
 </assembly>

@@ -66,6 +66,27 @@ class ArchiveTest {
         }
     }
 
+    @Test
+    void shouldRunAJms2ProgramWithTheJavaxDirectoryAlone() throws IOException, InterruptedException {
+        Path program = Files.writeString(scratch.resolve("Send.java"), """
+                class Send {
+                    public static void main(String[] url) {
+                        try (javax.jms.JMSContext context = new io.epona.jms.EponaConnectionFactory(url[0]).createContext()) {
+                            context.createProducer().send(context.createQueue("orders"), "a cart");
+                        }
+                    }
+                }
+                """);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        try (Command broker = startBroker()) {
+            String url = broker.awaitReady();
+
+            Command.run(scratch, java, "-cp", home + "/javax/lib/*", program.toString(), url);
+
+            assertEquals(List.of("a cart"), Command.run(scratch, epona, "receive", "queue://orders", "--url", url));
+        }
+    }
+
     private Command startBroker() throws IOException {
         Path settings = home.resolve("conf/epona.properties");
         return Command.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString());
