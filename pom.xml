@@ -41,6 +41,7 @@
         <module>cluster-aeron</module>
         <module>jms-provider/demo</module>
         <module>jms-provider/server</module>
+        <module>jms-provider/system-tests</module>
         <module>ra-adapter</module>
         <module>javax/client-javax</module>
         <module>javax/ra-javax</module>

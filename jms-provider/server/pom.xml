@@ -13,11 +13,6 @@
     <name>Epona server</name>
     <description>The broker process and the command-line tool.</description>
 
-    <properties>
-        <skipTests>false</skipTests>
-        <twin.tests>%regex[.*/jms/(.*/)?(XaRestart|XaReclaim|XaDeletion|Reclaim|DelayReclaim|DeadLetter|LargeTransactionRandom|SharedSubscription|DestinationProperties|SearchIndex)Test.*]</twin.tests>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.epona</groupId>
@@ -51,104 +46,6 @@
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
         </dependency>
-        <!-- For the client of the first release, which uses Netty under its original names. -->
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-handler</artifactId>
-            <version>${netty.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-classes-epoll</artifactId>
-            <version>${netty.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.jboss.narayana.jta</groupId>
-            <artifactId>narayana-jta</artifactId>
-            <version>7.2.2.Final</version>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>jakarta.enterprise</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>jakarta.el</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>jakarta.interceptor</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>jakarta.inject</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.reactivestreams</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.eclipse.microprofile.reactive-streams-operators</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.jboss.invocation</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>com.atomikos</groupId>
-            <artifactId>transactions-jms</artifactId>
-            <version>6.0.0</version>
-            <classifier>jakarta</classifier>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.atomikos</groupId>
-            <artifactId>transactions-jta</artifactId>
-            <version>6.0.0</version>
-            <classifier>jakarta</classifier>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.springframework</groupId>
-            <artifactId>spring-jms</artifactId>
-            <version>6.2.19</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.springframework</groupId>
-            <artifactId>spring-context</artifactId>
-            <version>6.2.19</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.tomcat.embed</groupId>
-            <artifactId>tomcat-embed-core</artifactId>
-            <version>11.0.29</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.jboss.logging</groupId>
-            <artifactId>jboss-logging</artifactId>
-            <version>3.6.1.Final</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.h2database</groupId>
-            <artifactId>h2</artifactId>
-            <version>2.3.232</version>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-test-support</artifactId>
@@ -172,72 +69,11 @@
             </resource>
         </resources>
         <plugins>
-            <!-- The programs that the manual quotes: the tests run them, and kill some. -->
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>add-examples</id>
-                        <goals>
-                            <goal>add-test-source</goal>
-                        </goals>
-                        <configuration>
-                            <sources>
-                                <source>${epona.root}/examples/features/src/main/java</source>
-                                <source>${epona.root}/examples/transactions/src/main/java</source>
-                            </sources>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <executions>
-                    <!-- Reruns some tests with a second broker as a follower. Both must end in the same state. -->
-                    <execution>
-                        <id>twin</id>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <epona.twin>true</epona.twin>
-                            </systemPropertyVariables>
-                            <includes>
-                                <include>${twin.tests}</include>
-                            </includes>
-                            <reportNameSuffix>twin</reportNameSuffix>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
             <!-- The launcher runs target/epona-server-*.jar with target/lib. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
-                    <!-- The agent that instruments the application in the tracing test. -->
-                    <execution>
-                        <id>copy-tracing-agent</id>
-                        <phase>process-test-classes</phase>
-                        <goals>
-                            <goal>copy</goal>
-                        </goals>
-                        <configuration>
-                            <skip>${skipTests}</skip>
-                            <artifactItems>
-                                <artifactItem>
-                                    <groupId>io.opentelemetry.javaagent</groupId>
-                                    <artifactId>opentelemetry-javaagent</artifactId>
-                                    <version>2.34.0</version>
-                                    <outputDirectory>${project.build.directory}/agent</outputDirectory>
-                                    <destFileName>opentelemetry-javaagent.jar</destFileName>
-                                </artifactItem>
-                            </artifactItems>
-                        </configuration>
-                    </execution>
                     <execution>
                         <id>copy-runtime-libraries</id>
                         <phase>package</phase>
@@ -254,56 +90,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>quick</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>twin</id>
-                                <phase>none</phase>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <!-- Long versions of the regular tests: 2,000 kills, an hour of cluster faults, the whole XA crash matrix, and a
-             backlog of ten million messages (11 GB on disk). -->
-        <profile>
-            <id>soak</id>
-            <properties>
-                <twin.tests>**/jms/**/*Test.java</twin.tests>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <epona.faultMinutes>60</epona.faultMinutes>
-                                <epona.closeMinutes>10</epona.closeMinutes>
-                                <epona.killRounds>1000</epona.killRounds>
-                                <epona.largeKillRounds>500</epona.largeKillRounds>
-                                <epona.largeSteps>50000</epona.largeSteps>
-                                <epona.hugeMessages>1000000</epona.hugeMessages>
-                                <epona.hugeLength>10000</epona.hugeLength>
-                                <epona.hugeHeap>512m</epona.hugeHeap>
-                                <epona.transfer.runs>1000000</epona.transfer.runs>
-                                <epona.matrix.rounds>100</epona.matrix.rounds>
-                                <epona.backlog>10000000</epona.backlog>
-                                <epona.backlogHeap>1g</epona.backlogHeap>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -1,0 +1,86 @@
+package io.epona.demo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.store.EffectsFormat;
+import io.epona.cluster.AeronAgreement;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.EponaCli;
+import io.epona.system.jvm.QuickJvm;
+import io.epona.system.release.ReleasedData;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes in processes of their own start on the directories of a past release's cluster. */
+class ClusterUpgradeSystemTest {
+    private static final int TIMEOUT_MS = 60_000;
+    private static final int POLL_INTERVAL_MS = 50;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldServeTheOldDataAndActivateTheNewFormatWithTheLastNode() throws Exception {
+        ReleasedData.unpack("7c3f67c2-cluster", directory);
+        Path settings = Files.writeString(directory.resolve("epona.conf"), """
+                resumeGraceMs=0
+                journal.segmentLength=65536
+                destinations.indexed.indexedProperties=customer
+                destinations.history.retentionBytes=1000000
+                """);
+        try (BrokerCluster cluster = new BrokerCluster(
+                EponaCli.class.getName(), directory, List.of("--config", settings.toString()), QuickJvm.options())) {
+            long startNs = System.nanoTime();
+            cluster.start(0);
+            cluster.start(1);
+            int leader = cluster.awaitServing(startNs);
+            ReleasedData data = new ReleasedData(cluster.uri());
+            data.assertScheduleIndexAndHistory();
+            data.assertWhole();
+            List<String> before = status(cluster.directory(leader));
+            assertEquals("effects version 6 is active", before.get(before.size() - 1));
+            assertTrue(before.get(before.size() - 2).endsWith("unknown"), before::toString);
+
+            cluster.start(2);
+
+            awaitActivation(cluster.uri());
+            String json = status(cluster.directory(leader), "--json").get(0);
+            assertTrue(json.contains("\"effectsVersion\":" + EffectsFormat.SUPPORTED), json);
+            assertEquals(4, json.split("\"supportedEffectsVersion\":" + EffectsFormat.SUPPORTED).length, json);
+        }
+    }
+
+    private static void awaitActivation(String uri) throws JMSException, InterruptedException {
+        AtomicLong version = new AtomicLong();
+        long startNs = System.nanoTime();
+        try (EponaAdmin admin = EponaAdmin.connect(uri)) {
+            do {
+                assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), "activation");
+                admin.forEachRow("status", "", row -> version.set((Long) row.get("effectsVersion")));
+            } while (!Waiting.await(() -> version.get() == EffectsFormat.SUPPORTED, POLL_INTERVAL_MS));
+        }
+    }
+
+    /** In a process of its own, since Aeron needs JVM flags. */
+    private static List<String> status(Path data, String... options) throws IOException, InterruptedException {
+        String[] arguments = Stream.concat(
+                        Stream.of("cluster", "status", "--data", data.toString()), Stream.of(options))
+                .toArray(String[]::new);
+        List<String> flags = Stream.concat(AeronAgreement.JVM_FLAGS.stream(), QuickJvm.options().stream())
+                .toList();
+        try (CliProcess status = CliProcess.startJvm(flags, EponaCli.class.getName(), arguments)) {
+            assertEquals(0, status.exitCode(), () -> status.out() + " " + status.err());
+            return status.out();
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.epona.system;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Holds the dependency rule between the modules, and what must be true of every class in all of them. */
+@Tag("slow")
+class ArchitectureTest {
+    private static final String BUFFER = "io.epona.buffer..";
+    private static final String JOURNAL = "io.epona.journal..";
+    private static final String PROTOCOL = "io.epona.protocol..";
+    private static final String CLIENT = "io.epona.jms..";
+    private static final String BROKER = "io.epona.broker..";
+    private static final String TRANSPORT = "io.epona.broker.transport..";
+    private static final String SHADED = "io.epona.shaded..";
+    private static final String NETTY = "io.epona.shaded.io.netty..";
+
+    private static final String[] GENERATED = {
+        "io.epona.protocol.wire..", "io.epona.broker.effects..", "io.epona.journal.codec.."
+    };
+
+    /** The classes of Agrona that reach into the JDK's internals and so would need a JVM flag. */
+    private static final String NEEDS_A_FLAG = "org\\.agrona\\.("
+            + "UnsafeApi|Expandable\\w*Buffer|BufferUtil|IoUtil|MarkFile"
+            + "|concurrent\\.(UnsafeBuffer|\\w*Queue|ringbuffer\\..*|broadcast\\..*|status\\..*)"
+            + ")(\\$.*)?";
+
+    private static final Path ROOT = Path.of("../..");
+    private static final String INFO = "package-info.java";
+    private static final Pattern ROW_OF_MAP = Pattern.compile("(?m)^\\| `(io\\.epona[a-z.]*)` \\|");
+
+    private static JavaClasses epona;
+
+    @BeforeAll
+    static void importClasses() {
+        epona = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/io/epona/shaded/"))
+                .importPackages("io.epona")
+                .that(not(resideInAPackage(SHADED)));
+    }
+
+    @Test
+    void shouldKeepTheBufferBelowEverything() {
+        check(onlyDependOn(BUFFER));
+    }
+
+    @Test
+    void shouldLetTheJournalDependOnlyOnTheBuffer() {
+        check(onlyDependOn(JOURNAL, BUFFER));
+    }
+
+    @Test
+    void shouldLetTheProtocolDependOnlyOnTheBuffer() {
+        check(onlyDependOn(PROTOCOL, BUFFER));
+    }
+
+    @Test
+    void shouldHideJournalAndBrokerFromTheClient() {
+        check(onlyDependOn(CLIENT, PROTOCOL, BUFFER));
+    }
+
+    @Test
+    void shouldLetTheBrokerDependOnlyOnProtocolAndJournal() {
+        check(onlyDependOn(BROKER, PROTOCOL, JOURNAL, BUFFER));
+    }
+
+    @Test
+    void shouldKeepTheNetworkOutOfTheBrokersCore() {
+        check(noClasses()
+                .that(resideInAPackage(BROKER).and(not(resideInAPackage(TRANSPORT))))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(NETTY, "io.aeron..", "java.net.http..", "com.sun.net.httpserver.."));
+    }
+
+    @Test
+    void shouldHaveNoPackageCycles() {
+        check(slices().matching("io.epona.(**)").should().beFreeOfCycles());
+    }
+
+    @Test
+    void shouldListEachPackageInTheContributorMap() throws IOException {
+        Set<String> packages = new TreeSet<>();
+        for (Path sources : sources()) {
+            try (Stream<Path> files = Files.find(sources, Integer.MAX_VALUE, (file, about) -> file.endsWith(INFO))) {
+                files.map(file -> sources.relativize(file.getParent()).toString())
+                        .forEach(name -> packages.add(name.replace(File.separatorChar, '.')));
+            }
+        }
+
+        Set<String> onMap = ROW_OF_MAP
+                .matcher(Files.readString(ROOT.resolve("CONTRIBUTING.md")))
+                .results()
+                .map(row -> row.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+
+        assertEquals(String.join("\n", packages), String.join("\n", onMap));
+    }
+
+    @Test
+    void shouldGuardTheTestsOfEveryModule() throws IOException {
+        for (Path module : modulesWith("src/test/java")) {
+            String pom = Files.readString(module.resolve("pom.xml"));
+            assertTrue(pom.contains("<artifactId>epona-test-support</artifactId>"), "module=" + module);
+        }
+    }
+
+    /** The source roots of the modules. */
+    private static List<Path> sources() throws IOException {
+        return modulesWith("src/main/java").stream()
+                .map(module -> module.resolve("src/main/java"))
+                .toList();
+    }
+
+    /** The projects in {@code examples} are not modules of this build. */
+    private static List<Path> modulesWith(String sources) throws IOException {
+        try (Stream<Path> directories = Files.walk(ROOT, 2)) {
+            return directories
+                    .filter(directory -> Files.isDirectory(directory.resolve(sources)))
+                    .filter(directory -> !ROOT.resolve("examples").equals(directory.getParent()))
+                    .toList();
+        }
+    }
+
+    @Test
+    void shouldHaveNoMutableStatics() {
+        check(fields().that()
+                .areStatic()
+                .and()
+                .areDeclaredInClassesThat(not(resideInAnyPackage(GENERATED)))
+                .should()
+                .beFinal());
+    }
+
+    @Test
+    void shouldRunWithoutJvmFlags() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage("io.epona.cluster..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(NEEDS_A_FLAG)
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("sun.misc.Unsafe"));
+    }
+
+    /**
+     * Among Epona's packages, the layer may use only itself and those named. Third-party dependencies are not checked.
+     */
+    private static ArchRule onlyDependOn(String layer, String... lower) {
+        String[] allowed = new String[lower.length + 2];
+        allowed[0] = layer;
+        allowed[1] = SHADED;
+        System.arraycopy(lower, 0, allowed, 2, lower.length);
+        return classes()
+                .that()
+                .resideInAPackage(layer)
+                .should()
+                .onlyDependOnClassesThat(not(resideInAPackage("io.epona..")).or(resideInAnyPackage(allowed)));
+    }
+
+    private static void check(ArchRule rule) {
+        rule.allowEmptyShould(true).check(epona);
+    }
+}

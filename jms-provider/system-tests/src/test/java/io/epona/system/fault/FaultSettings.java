@@ -1,0 +1,54 @@
+package io.epona.system.fault;
+
+import java.util.List;
+import java.util.Random;
+
+/**
+ * What a run does, from system properties that CONTRIBUTING.md lists.
+ *
+ * @param seed from which the rounds take theirs, see {@link ModelRun#nextSeed}
+ * @param minutes for which new rounds are started; 0: one round
+ * @param kinds names of faults, or their first words; empty: the short selection
+ * @param faultCount in a round; 0: each of the kinds once
+ * @param hasModel false: the ledger is the only load
+ * @param isTls whether the nodes encrypt their traffic
+ */
+record FaultSettings(
+        long seed,
+        long minutes,
+        List<String> kinds,
+        int faultCount,
+        boolean hasModel,
+        boolean isTls,
+        int heartbeatTimeoutMs) {
+    static final String ALL = "all";
+
+    /** Whether logs are kept after a success, too. */
+    static final boolean KEEPS_LOGS = Boolean.getBoolean("epona.keepLogs");
+
+    /** Its model has most features, and many restarts. */
+    private static final long SHORT_SEED = 9;
+
+    static FaultSettings ofSystem() {
+        long minutes = Long.getLong("epona.minutes", Long.getLong("epona.faultMinutes", 0));
+        String kinds = System.getProperty("epona.kinds", minutes == 0 ? "" : ALL);
+        return new FaultSettings(
+                Long.getLong("epona.seed", minutes == 0 ? SHORT_SEED : new Random().nextLong(Long.MAX_VALUE / 2)),
+                minutes,
+                kinds.isEmpty() ? List.of() : List.of(kinds.split(",")),
+                Integer.getInteger("epona.faults", 0),
+                Boolean.parseBoolean(System.getProperty("epona.model", "true")),
+                Boolean.getBoolean("epona.tls"),
+                Integer.getInteger("epona.heartbeatTimeoutMs", 2_000));
+    }
+
+    /** The system properties that repeat one round. */
+    String replay(long roundSeed) {
+        return "-Depona.seed=" + roundSeed
+                + (kinds.isEmpty() ? "" : " -Depona.kinds=" + String.join(",", kinds))
+                + (faultCount == 0 ? "" : " -Depona.faults=" + faultCount)
+                + (hasModel ? "" : " -Depona.model=false")
+                + (isTls ? " -Depona.tls=true" : "")
+                + " -Depona.heartbeatTimeoutMs=" + heartbeatTimeoutMs;
+    }
+}

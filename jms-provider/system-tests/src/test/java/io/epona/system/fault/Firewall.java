@@ -1,0 +1,75 @@
+package io.epona.system.fault;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Drops packets between nodes with nftables, in the test's own network namespace. Each node runs with a group id of its own, by
+ * which its packets are marked as they leave. They are dropped as they arrive, so that the sender gets no error.
+ */
+final class Firewall {
+    private static final int FIRST_GROUP = 61_000;
+
+    private final List<Node> nodes;
+
+    Firewall(List<Node> nodes) throws IOException, InterruptedException {
+        this.nodes = nodes;
+        StringBuilder marks = new StringBuilder();
+        nodes.forEach(node -> marks.append("meta skgid " + group(node) + " meta mark set " + mark(node) + "; "));
+        Commands.run(
+                "nft",
+                "add table ip nodes; delete table ip nodes; table ip nodes {"
+                        + " chain incoming { type filter hook input priority 0; };"
+                        + " chain outgoing { type filter hook output priority 0; " + marks
+                        + "ct direction original meta mark != 0 ct mark set meta mark; }; }");
+    }
+
+    /** The prefix of a node's command. */
+    static List<String> prefix(Node node) {
+        return List.of("setpriv", "--regid", Integer.toString(group(node)), "--clear-groups");
+    }
+
+    private static int group(Node node) {
+        return FIRST_GROUP + node.number;
+    }
+
+    private static int mark(Node node) {
+        return node.number + 1;
+    }
+
+    /** Drops a share of what one node sends to another: to its address, or as replies on its connections. */
+    void drop(Node from, Node to, int percent) throws IOException, InterruptedException {
+        String sender = "meta mark " + mark(from);
+        String verdict = percent == 100 ? " drop" : " numgen random mod 100 < " + percent + " drop";
+        add(sender + " ct direction original ip daddr " + to.member.host() + verdict);
+        add(sender + " ct direction reply ct mark " + mark(to) + verdict);
+        from.note("drop " + percent + " % of packets to " + to);
+    }
+
+    /** Cuts a node off from the others, in both directions. */
+    void partition(Node node) throws IOException, InterruptedException {
+        for (Node other : nodes) {
+            if (other != node) {
+                drop(node, other, 100);
+                drop(other, node, 100);
+            }
+        }
+    }
+
+    void cutClients(Node node) throws IOException, InterruptedException {
+        add("tcp dport " + node.clientPort + " drop");
+        add("tcp sport " + node.clientPort + " drop");
+        node.note("drop packets of clients");
+    }
+
+    private static void add(String rule) throws IOException, InterruptedException {
+        Commands.run("nft", "add rule ip nodes incoming " + rule);
+    }
+
+    void heal() throws IOException, InterruptedException {
+        Commands.run("nft", "flush chain ip nodes incoming");
+        for (Node node : nodes) {
+            node.note("network healed");
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.epona.system.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.system.fault.Fault.Needs;
+import jakarta.jms.JMSRuntimeException;
+import java.util.List;
+
+/** Disks fill up, and get room again. */
+final class FullDiskFaults {
+    private static final String FULL = "disk is full, node is suspended";
+    private static final String FREED = "disk has room again";
+
+    /** Below the 64 MiB that a node with the shortest Raft log reserves, but enough for every write. */
+    private static final long BELOW_RESERVE = 40 << 20;
+
+    /** So little that writes may fail before the node has checked its disk. */
+    private static final long ALMOST_NOTHING = 64 << 10;
+
+    private FullDiskFaults() {}
+
+    static List<Fault> all() {
+        return List.of(
+                new Fault("full-disk", Needs.NAMESPACES, FullDiskFaults::fillOne),
+                new Fault("no-space", Needs.NAMESPACES, FullDiskFaults::failWrites),
+                new Fault("full-majority", Needs.NAMESPACES, FullDiskFaults::fillMajority));
+    }
+
+    private static void fillOne(Rig rig) throws Exception {
+        Node node = rig.anyNode();
+        int fullCount = node.logged(FULL).size();
+        int freedCount = node.logged(FREED).size();
+        Disks.fill(node, BELOW_RESERVE);
+        rig.cluster.await(node + " logs: " + FULL, () -> node.logged(FULL).size() > fullCount);
+        rig.outlastTimeout();
+        rig.awaitProgress();
+        Disks.free(node);
+        rig.cluster.await(node + " logs: " + FREED, () -> node.logged(FREED).size() > freedCount);
+        assertEquals(fullCount + 1, node.logged(FULL).size(), node + " should log once: " + FULL);
+        assertEquals(freedCount + 1, node.logged(FREED).size(), node + " should log once: " + FREED);
+    }
+
+    private static void failWrites(Rig rig) throws Exception {
+        Node node = rig.anyNode();
+        Disks.fill(node, ALMOST_NOTHING);
+        rig.outlastTimeout();
+        rig.awaitProgress();
+        Disks.free(node);
+    }
+
+    /** Sends are rejected, so the ledger's producers stop meanwhile. What is queued can be consumed. */
+    private static void fillMajority(Rig rig) throws Exception {
+        rig.finishLoad();
+        rig.traffic.send("full", "before");
+        List<Node> followers = rig.cluster.others(rig.leader());
+        for (Node node : followers) {
+            Disks.fill(node, BELOW_RESERVE);
+        }
+        rig.cluster.await("sends are rejected", () -> isRejected(rig));
+        rig.traffic.expect("full", List.of("before"));
+        for (Node node : followers) {
+            Disks.free(node);
+        }
+        rig.cluster.await("sends are accepted again", () -> !isRejected(rig));
+        rig.startLoad();
+    }
+
+    private static boolean isRejected(Rig rig) {
+        try {
+            rig.traffic.send("probes", "probe");
+            return false;
+        } catch (JMSRuntimeException e) {
+            assertTrue(e.getMessage().contains("too few nodes have room: full=127.0.0.1"), e::toString);
+            return true;
+        }
+    }
+}

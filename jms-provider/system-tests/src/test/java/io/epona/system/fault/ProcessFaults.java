@@ -1,0 +1,118 @@
+package io.epona.system.fault;
+
+import io.epona.demo.LedgerLoad;
+import io.epona.demo.ReleasedClient;
+import io.epona.system.fault.Fault.Needs;
+import io.epona.system.model.ModelBroker;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Nodes crash, shut down and stall. */
+final class ProcessFaults {
+    static final Fault KILL_LEADER = new Fault("kill-leader", Needs.PROCESSES, rig -> kill(rig, rig.leader()));
+
+    /** Longer than Aeron's clients wait for its driver. */
+    private static final long LONG_PAUSE_MS = 12_000;
+
+    private static final int BULK_STEP_MIB = 8;
+
+    private ProcessFaults() {}
+
+    static List<Fault> all() {
+        return List.of(
+                KILL_LEADER,
+                new Fault("kill-follower", Needs.PROCESSES, rig -> kill(rig, rig.follower())),
+                new Fault("kill-all", Needs.PROCESSES, ProcessFaults::killAll),
+                new Fault("released-client", Needs.PROCESSES, ProcessFaults::killLeaderOfReleasedClient),
+                new Fault("terminate", Needs.PROCESSES, ProcessFaults::terminate),
+                new Fault("pause-short", Needs.PROCESSES, ProcessFaults::pauseAroundTimeout),
+                new Fault("pause-leader", Needs.PROCESSES, rig -> pause(rig, rig.leader(), 0)),
+                new Fault("pause-long", Needs.PROCESSES, rig -> pause(rig, rig.anyNode(), LONG_PAUSE_MS)),
+                new Fault("left-behind", Needs.PROCESSES, ProcessFaults::leaveBehind));
+    }
+
+    /** The node is restarted at once, as by a supervisor, or after the others have continued without it. */
+    private static void kill(Rig rig, Node node) throws Exception {
+        node.kill();
+        if (rig.random.nextBoolean()) {
+            rig.awaitProgress();
+        }
+        node.start();
+    }
+
+    /** In one of four cases, two nodes have to serve before the third is back. */
+    private static void killAll(Rig rig) throws Exception {
+        List<Node> nodes = new ArrayList<>(rig.cluster.nodes);
+        Collections.shuffle(nodes, rig.random);
+        Node.kill(nodes);
+        nodes.get(0).start();
+        nodes.get(1).start();
+        if (rig.random.nextInt(4) == 0) {
+            rig.awaitProgress();
+        }
+        nodes.get(2).start();
+    }
+
+    private static void killLeaderOfReleasedClient(Rig rig) throws Exception {
+        try (ReleasedClient client = ReleasedClient.first(rig.directory)) {
+            LedgerLoad load =
+                    new LedgerLoad(client.factory(rig.cluster.uri()), ModelBroker.FOREIGN_PREFIX + "released.");
+            rig.cluster.await("released clients make progress", load.progress());
+            rig.leader().kill();
+            rig.cluster.await("released clients have failed over", load.progress());
+            rig.leader().start();
+            load.finish();
+        }
+    }
+
+    private static void terminate(Rig rig) throws Exception {
+        Node node = rig.random.nextInt(4) == 0 ? rig.follower() : rig.leader();
+        node.terminate();
+        rig.awaitProgress();
+        node.start();
+    }
+
+    /** The node may wake up before, during or after an election. */
+    private static void pauseAroundTimeout(Rig rig) throws Exception {
+        Node node = rig.anyNode();
+        node.pause();
+        rig.cluster.hold(rig.random.nextInt(rig.heartbeatTimeoutMs / 2, rig.heartbeatTimeoutMs * 3 / 2));
+        node.resume();
+    }
+
+    private static void pause(Rig rig, Node node, long durationMs) throws Exception {
+        node.pause();
+        rig.awaitProgress();
+        rig.cluster.hold(durationMs);
+        node.resume();
+    }
+
+    /** A follower is down until the others have purged the Raft log that it would need to catch up. */
+    private static void leaveBehind(Rig rig) throws Exception {
+        Node node = rig.follower();
+        boolean isKilled = rig.random.nextBoolean();
+        if (isKilled) {
+            node.kill();
+        } else {
+            node.pause();
+        }
+        List<Path> files = FileKind.RAFT_LOG.files(node);
+        long lastFile = FileKind.position(files.get(files.size() - 1));
+        for (Node other : rig.cluster.others(node)) {
+            rig.cluster.await(other + " has purged its Raft log", () -> {
+                if (FileKind.position(FileKind.RAFT_LOG.files(other).get(0)) > lastFile) {
+                    return true;
+                }
+                rig.traffic.pass(BULK_STEP_MIB);
+                return false;
+            });
+        }
+        if (isKilled) {
+            node.start();
+        } else {
+            node.resume();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.epona.system.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.epona.broker.store.EffectsFormat;
+import io.epona.demo.LedgerLoad;
+import io.epona.demo.ReleasedClient;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.system.jvm.QuickJvm;
+import jakarta.jms.JMSException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Upgrades a cluster of commit 7c3f67c2 node by node, while clients of both releases are at work. */
+class RollingUpgradeSystemTest {
+    private static final String RELEASE = System.getProperty("epona.release", "");
+    private static final long OLD_EFFECTS_VERSION = 6;
+
+    /** More than lies between two snapshots, so that each release takes one for the other. */
+    private static final int SNAPSHOT_MIB = 20;
+
+    private final List<LedgerLoad> loads = new ArrayList<>();
+    private List<String> oldRelease;
+    private Cluster cluster;
+    private Traffic traffic;
+
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void shouldUpgradeUnderLoadAndRejectADowngradeAfterwards() throws Exception {
+        assumeFalse(RELEASE.isEmpty(), "needs a build of commit 7c3f67c2 in -Depona.release, see CONTRIBUTING.md");
+        List<Path> jars = releasedJars();
+        oldRelease = List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        Path directory = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target", "cluster-faults").toAbsolutePath()), "upgrade");
+        WallClock.print("logs and data are in " + directory);
+        try (Cluster started = new Cluster(directory, false);
+                ReleasedClient oldClient = new ReleasedClient(jars)) {
+            cluster = started;
+            run(oldClient);
+        } catch (Exception | AssertionError e) {
+            throw new AssertionError(e + "\nlogs and data are kept in " + directory, e);
+        } finally {
+            loads.forEach(LedgerLoad::close);
+        }
+        if (!FaultSettings.KEEPS_LOGS) {
+            Commands.deleteTree(directory);
+        }
+    }
+
+    /** The property names the directory of the server's jar, with the others beside it or in {@code lib}. */
+    private static List<Path> releasedJars() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of(RELEASE).toAbsolutePath(), 2)) {
+            List<Path> jars =
+                    files.filter(file -> file.toString().endsWith(".jar")).toList();
+            assertFalse(jars.isEmpty(), "no jars: epona.release=" + RELEASE);
+            return jars;
+        }
+    }
+
+    private void run(ReleasedClient oldClient) throws Exception {
+        cluster.nodes.forEach(node -> node.install(cluster.java(node, oldRelease)));
+        cluster.start(FaultSettings.ofSystem().heartbeatTimeoutMs(), false);
+        Node leader = awaitLeader();
+        try (Traffic opened = new Traffic(cluster.uri())) {
+            traffic = opened;
+            loads.add(new LedgerLoad(oldClient.factory(cluster.uri()), "old."));
+            loads.add(new LedgerLoad(new EponaConnectionFactory(cluster.uri()), "new."));
+            traffic.pass(SNAPSHOT_MIB);
+            upgrade(leader, cluster.others(leader));
+            rejectDowngrade(cluster.others(awaitLeader()).get(0));
+            for (LedgerLoad load : loads) {
+                WallClock.print(
+                        "ledger balances: longestPauseMs=" + load.takeLongestPauseMs() + " confirmed=" + load.finish());
+            }
+            traffic.expectKeptAt(cluster.uri());
+            Journals.awaitReplication(cluster, traffic);
+        }
+        Journals.stopAndCompare(cluster);
+    }
+
+    private void upgrade(Node leader, List<Node> followers) throws Exception {
+        restart(followers.get(0), false);
+        // Until the new format is activated, a node may be downgraded.
+        restart(followers.get(0), true);
+        restart(followers.get(0), false);
+        restart(followers.get(1), false);
+        traffic.pass(SNAPSHOT_MIB);
+        // The former leader comes back as an old follower of a new leader.
+        restart(leader, true);
+        traffic.pass(SNAPSHOT_MIB);
+        Journals.awaitReplication(cluster, traffic);
+        assertEquals(OLD_EFFECTS_VERSION, effectsVersion(), "activated while a node has the old release");
+        restart(leader, false);
+        cluster.await("the new format is active", () -> effectsVersion() == EffectsFormat.SUPPORTED);
+        cluster.awaitRejoin();
+        restart(cluster.leader(), false);
+    }
+
+    private void rejectDowngrade(Node node) throws Exception {
+        node.terminate();
+        node.install(cluster.java(node, oldRelease));
+        node.note("downgrade");
+        node.start();
+        assertNotEquals(0, node.awaitExit(), "exit code of the old release");
+        assertFalse(node.logged("written by a newer").isEmpty(), "the old release should say why it stops");
+        start(node, false);
+    }
+
+    private void restart(Node node, boolean isOld) throws Exception {
+        node.terminate();
+        awaitProgress();
+        start(node, isOld);
+    }
+
+    private void start(Node node, boolean isOld) throws IOException {
+        node.install(cluster.java(node, isOld ? oldRelease : QuickJvm.options()));
+        node.note(isOld ? "old release" : "new release");
+        node.start();
+        Journals.awaitReplication(cluster, traffic);
+        awaitProgress();
+    }
+
+    private void awaitProgress() {
+        loads.forEach(load -> cluster.await("clients make progress", load.progress()));
+    }
+
+    /** The old release has no {@code /api/cluster}. */
+    private Node awaitLeader() {
+        List<Node> ready = new ArrayList<>();
+        cluster.await("a node is ready", () -> {
+            cluster.nodes.stream()
+                    .filter(node -> node.get("/health/ready").isPresent())
+                    .forEach(ready::add);
+            return !ready.isEmpty();
+        });
+        return ready.get(0);
+    }
+
+    private long effectsVersion() {
+        AtomicLong version = new AtomicLong();
+        try (EponaAdmin admin = EponaAdmin.connect(cluster.uri())) {
+            admin.forEachRow("status", "", row -> version.set((Long) row.get("effectsVersion")));
+        } catch (JMSException e) {
+            throw new AssertionError(e);
+        }
+        return version.get();
+    }
+}

@@ -1,0 +1,96 @@
+package io.epona.system.jms;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.EponaBroker;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.server.cluster.Twin;
+import io.epona.testing.Ports;
+import jakarta.jms.Connection;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker on a directory of its own, over TCP and within this JVM, which a test can restart. */
+public abstract class JmsTest {
+    protected static final long TIMEOUT_MS = 10_000;
+
+    private static final AtomicInteger BROKERS = new AtomicInteger();
+
+    @TempDir
+    protected Path directory;
+
+    private final String vmName = "jms-test-" + BROKERS.incrementAndGet();
+    private final Twin twin = new Twin();
+    private final int port = Ports.next();
+    private EponaBroker broker;
+
+    @BeforeEach
+    protected void startBroker() throws Exception {
+        BrokerBuilder settings = store(EponaBroker.builder()).port(port).vmName(vmName);
+        broker = isTwin()
+                ? twin.start(settings, directory, store(EponaBroker.builder()).port(0), directory.resolve("twin"))
+                : settings.start();
+    }
+
+    private boolean isTwin() {
+        return Twin.IS_ON && canHaveTwin();
+    }
+
+    /** Whether a follower could replicate this broker: not if it has no journal, or the test replaces the journal. */
+    protected boolean canHaveTwin() {
+        return true;
+    }
+
+    /** Where the broker keeps its messages. */
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        return builder.dataDirectory(directory);
+    }
+
+    @AfterEach
+    protected void stopBroker() throws Exception {
+        if (isTwin()) {
+            twin.stop();
+        }
+        broker.close();
+        broker.failure().ifPresent(failure -> {
+            throw new AssertionError("broker failed", failure);
+        });
+    }
+
+    /** Stops the broker and starts it again on the same port and directory. */
+    protected void restartBroker() throws Exception {
+        stopBroker();
+        startBroker();
+    }
+
+    protected String uri() {
+        return broker.uri();
+    }
+
+    protected String vmUri() {
+        return broker.vmUri();
+    }
+
+    /** The wall clock, which governs delays and expiration. It may run faster or slower than System.nanoTime(). */
+    protected static long nowMs() {
+        return Clock.systemUTC().millis();
+    }
+
+    /** A started connection. */
+    protected Connection connect() throws Exception {
+        Connection connection = new EponaConnectionFactory(uri()).createConnection();
+        connection.start();
+        return connection;
+    }
+
+    /** A started connection with a client id. */
+    protected Connection connect(String clientId) throws Exception {
+        Connection connection = new EponaConnectionFactory(uri()).createConnection();
+        connection.setClientID(clientId);
+        connection.start();
+        return connection;
+    }
+}

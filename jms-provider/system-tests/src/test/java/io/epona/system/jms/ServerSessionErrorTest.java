@@ -1,0 +1,93 @@
+package io.epona.system.jms;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.ServerSession;
+import jakarta.jms.ServerSessionPool;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Errors, not only exceptions, thrown by the code that an application server supplies to a connection consumer. */
+class ServerSessionErrorTest extends JmsTest {
+    private final BlockingQueue<String> handled = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
+    private final AtomicInteger failuresToCome = new AtomicInteger(1);
+
+    /** Where the first message hits the error. */
+    private enum Place {
+        POOL,
+        SESSION,
+        START,
+        LISTENER
+    }
+
+    private void fail(Place here, Place planted) {
+        if (here == planted && failuresToCome.getAndDecrement() > 0) {
+            // As a pool might do that was itself interrupted.
+            Thread.currentThread().interrupt();
+            throw new OutOfMemoryError("planted: " + here);
+        }
+    }
+
+    private ServerSessionPool pool(Session session, Place planted) {
+        return () -> {
+            fail(Place.POOL, planted);
+            return new ServerSession() {
+                @Override
+                public Session getSession() {
+                    fail(Place.SESSION, planted);
+                    return session;
+                }
+
+                @Override
+                public void start() {
+                    fail(Place.START, planted);
+                    new Thread(session).start();
+                }
+            };
+        };
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldHandleAllMessagesAndReportAnErrorOfTheServer(Place planted) throws Exception {
+        try (Connection connection = connect()) {
+            connection.setExceptionListener(e -> failures.add(e.getMessage()));
+            Session session = connection.createSession();
+            session.setMessageListener(message -> {
+                fail(Place.LISTENER, planted);
+                try {
+                    handled.add(((TextMessage) message).getText());
+                } catch (JMSException e) {
+                    handled.add(e.toString());
+                }
+            });
+            Session sending = connection.createSession();
+            MessageProducer producer = sending.createProducer(sending.createQueue("errors"));
+            connection.createConnectionConsumer(sending.createQueue("errors"), null, pool(session, planted), 10);
+            Set<String> texts = new HashSet<>();
+
+            for (String text : List.of("1", "2", "3")) {
+                producer.send(sending.createTextMessage(text));
+                texts.add(handled.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+            }
+
+            assertEquals(Set.of("1", "2", "3"), texts);
+            assertEquals(
+                    planted != Place.LISTENER,
+                    failures.stream().anyMatch(failure -> failure.contains("planted: " + planted)));
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.epona.system.jms.admin;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.users.User;
+import io.epona.broker.users.UsersFile;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.scram.ScramVerifier;
+import io.epona.system.jms.JmsTest;
+import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.JMSSecurityRuntimeException;
+import jakarta.jms.Queue;
+import jakarta.jms.TransactionRolledBackRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Users and permissions that change while their clients are running. */
+@Tag("slow")
+class ReloadTest extends JmsTest {
+    private static final String EVERYTHING = "allow * all queue://#\n";
+
+    private final BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
+
+    @Override
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        try {
+            add("alice", "secret");
+            add("bob", "secret");
+            UsersFile.add(users(), new User("ops", verifier("secret"), Set.of(User.ADMIN)));
+            Files.writeString(rights(), EVERYTHING);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        return super.store(builder).users(users()).rights(rights());
+    }
+
+    private Path users() {
+        return directory.resolve("users.txt");
+    }
+
+    private Path rights() {
+        return directory.resolve("rights.txt");
+    }
+
+    private static ScramVerifier verifier(String password) {
+        return ScramVerifier.of(password.toCharArray(), ScramVerifier.MIN_ITERATIONS);
+    }
+
+    /** With a role of the same name. */
+    private void add(String user, String password) throws IOException {
+        UsersFile.add(users(), new User(user, verifier(password), Set.of(user)));
+    }
+
+    private void reload() throws JMSException {
+        try (EponaAdmin admin = EponaAdmin.connect(uri(), "ops", "secret")) {
+            admin.reload();
+        }
+    }
+
+    private void reload(String rules) throws Exception {
+        Files.writeString(rights(), rules);
+        reload();
+    }
+
+    private JMSContext as(String user) {
+        JMSContext context = new EponaConnectionFactory(uri()).createContext(user, "secret");
+        context.setExceptionListener(failures::add);
+        return context;
+    }
+
+    private JMSException awaitFailure() throws InterruptedException {
+        return failures.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    @Test
+    void shouldRejectSendsAfterThePermissionIsRevoked() throws Exception {
+        try (JMSContext alice = as("alice")) {
+            Queue queue = alice.createQueue("q");
+            alice.createProducer().send(queue, "before");
+            JMSProducer quick = alice.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            quick.send(queue, "before");
+
+            reload("deny alice send queue://q\n" + EVERYTHING);
+
+            assertThrows(JMSSecurityRuntimeException.class, () -> quick.send(queue, "after"));
+            Exception e = assertThrows(
+                    JMSSecurityRuntimeException.class,
+                    () -> alice.createProducer().send(queue, "after"));
+            assertTrue(e.getMessage().contains("line=1"), e.getMessage());
+            reload(EVERYTHING);
+            alice.createProducer().send(queue, "again");
+        }
+    }
+
+    @Test
+    void shouldRedeliverToOthersAfterTheReceivePermissionIsRevoked() throws Exception {
+        try (JMSContext alice = as("alice");
+                JMSContext bob = as("bob")) {
+            Queue queue = alice.createQueue("q");
+            JMSConsumer consumer = alice.createConsumer(queue);
+            bob.createProducer().send(queue, "first");
+            assertEquals("first", consumer.receiveBody(String.class, TIMEOUT_MS));
+            bob.createProducer().send(queue, "second");
+
+            reload("deny alice receive queue://q\n" + EVERYTHING);
+
+            assertEquals("second", bob.createConsumer(queue).receiveBody(String.class, TIMEOUT_MS));
+            assertInstanceOf(JMSSecurityException.class, awaitFailure());
+            assertThrows(JMSSecurityRuntimeException.class, () -> consumer.receive(TIMEOUT_MS));
+            // The rest of the connection keeps working.
+            alice.createProducer().send(alice.createQueue("other"), "text");
+        }
+    }
+
+    @Test
+    void shouldRollBackATransactionWhoseSenderLosesThePermission() throws Exception {
+        try (JMSContext alice = as("alice");
+                JMSContext transacted = alice.createContext(JMSContext.SESSION_TRANSACTED)) {
+            transacted.createProducer().send(transacted.createQueue("q"), "text");
+
+            reload("deny alice send queue://q\n" + EVERYTHING);
+
+            assertThrows(TransactionRolledBackRuntimeException.class, transacted::commit);
+        }
+    }
+
+    @Test
+    void shouldDisconnectADeletedUser() throws Exception {
+        try (Connection connection = new EponaConnectionFactory(uri()).createConnection("alice", "secret")) {
+            connection.setExceptionListener(failures::add);
+            connection.start();
+            UsersFile.remove(users(), "alice");
+
+            reload();
+
+            assertInstanceOf(JMSSecurityException.class, awaitFailure());
+            assertThrows(JMSSecurityException.class, connection::createSession);
+        }
+    }
+
+    @Test
+    void shouldDisconnectAUserWhosePasswordChanged() throws Exception {
+        try (JMSContext alice = as("alice");
+                JMSContext bob = as("bob")) {
+            Queue queue = bob.createQueue("q");
+            alice.createProducer().send(queue, "before");
+            bob.createProducer().send(queue, "before");
+            add("alice", "changed");
+            add("bob", "secret");
+
+            reload();
+
+            assertInstanceOf(JMSSecurityException.class, awaitFailure());
+            assertThrows(
+                    JMSSecurityRuntimeException.class,
+                    () -> alice.createProducer().send(queue, "after"));
+            bob.createProducer().send(queue, "after");
+        }
+    }
+
+    @Test
+    void shouldChangeNothingForAnInvalidFile() throws Exception {
+        try (JMSContext alice = as("alice")) {
+            Queue queue = alice.createQueue("q");
+            alice.createProducer().send(queue, "before");
+            UsersFile.remove(users(), "alice");
+
+            JMSException e =
+                    assertThrows(JMSException.class, () -> reload("deny alice send queue://q\nallow all queue://#\n"));
+
+            assertTrue(e.getMessage().contains("file=" + rights() + " line=2"), e.getMessage());
+            alice.createProducer().send(queue, "after");
+            assertDoesNotThrow(() -> as("alice").close());
+        }
+    }
+
+    @Test
+    void shouldDetectAChangedFileAutomatically() throws Exception {
+        try (JMSContext alice = as("alice")) {
+            alice.createConsumer(alice.createQueue("q"));
+
+            Files.writeString(rights(), "deny alice receive queue://q\n" + EVERYTHING);
+
+            assertNotNull(awaitFailure());
+        }
+    }
+
+    @Test
+    void shouldLetOnlyAdministratorsReload() throws Exception {
+        try (EponaAdmin alice = EponaAdmin.connect(uri(), "alice", "secret")) {
+            assertThrows(JMSSecurityException.class, alice::reload);
+            reload("allow alice administer broker\n");
+            alice.reload();
+        }
+    }
+}

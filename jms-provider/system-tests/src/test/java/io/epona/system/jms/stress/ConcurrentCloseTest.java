@@ -1,0 +1,124 @@
+package io.epona.system.jms.stress;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaRuntime;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.system.jms.JmsTest;
+import io.epona.system.jms.stress.Ledger.Outcome;
+import io.epona.system.proxy.FrameProxy;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.Queue;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Concurrent close, stop, start and reconnect. Nothing may hang, only specified exceptions may be thrown, no thread may be left,
+ * and no confirmed message may be lost or consumed twice. A seed fixes each thread's choices, not their interleaving.
+ */
+@Tag("slow")
+class ConcurrentCloseTest extends JmsTest {
+    private static final long FIXED_SEED = 38;
+    private static final int ROUNDS = 25;
+    private static final int[] PREFETCHES = {0, 1, 5, 1000};
+    private static final int CUTS_PER_RESTART = 20;
+    /** Messages of a connection that was closed during an outage are requeued only after the broker's grace period. */
+    private static final long DRAIN_TIMEOUT_MS = 30_000;
+
+    @Override
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        DeliveryPolicy neverDeadLettered = new DeliveryPolicy(0, 0, 1, 0, 0, "DLQ.*", "");
+        return super.store(builder).destinations(DestinationSettings.DEFAULT.with("#", neverDeadLettered));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldSurviveConcurrentCloseStopAndReconnect() {
+        long startNs = System.nanoTime();
+        long durationNs =
+                TimeUnit.MINUTES.toNanos(Long.getLong("epona.minutes", Long.getLong("epona.closeMinutes", 0)));
+        long first = Long.getLong("epona.seed", durationNs == 0 ? FIXED_SEED : new Random().nextLong());
+        return Stream.iterate(
+                        first, seed -> seed == first || System.nanoTime() - startNs < durationNs, seed -> seed + 1)
+                .map(seed -> DynamicTest.dynamicTest("-Depona.seed=" + seed, () -> runNamingSeed(seed)));
+    }
+
+    private void runNamingSeed(long seed) {
+        try {
+            run(seed);
+        } catch (Exception | AssertionError e) {
+            throw new AssertionError("failed: -Depona.seed=" + seed + " " + e, e);
+        }
+    }
+
+    private void run(long seed) throws Exception {
+        Set<Thread> before = clientThreads();
+        Random random = new Random(seed);
+        Random faults = new Random(random.nextLong());
+        Queue queue = new EponaQueue("stress" + seed);
+        Ledger ledger = new Ledger();
+        // Never closed: the threads must end with the last connection.
+        EponaRuntime runtime = new EponaRuntime();
+        try (FrameProxy proxy = new FrameProxy(URI.create(uri()).getPort())) {
+            for (int i = 0; i < ROUNDS; i++) {
+                String url = proxy.uri() + "?prefetchMessages=" + PREFETCHES[random.nextInt(PREFETCHES.length)]
+                        + "&connectionsPerSocket=" + (1 + random.nextInt(2));
+                ConnectionFactory factory = new EponaConnectionFactory(url).with(runtime);
+                new Round(factory, queue, ledger, () -> disconnect(proxy, faults)).run(random);
+            }
+        }
+        drain(new EponaConnectionFactory(uri()).with(runtime), queue, ledger);
+        System.out.println("drained: seed=" + seed + " " + ledger);
+        ledger.assertBalanced();
+        for (Thread thread : clientThreads()) {
+            if (!before.contains(thread)) {
+                thread.join(TIMEOUT_MS);
+                assertFalse(thread.isAlive(), "thread left: " + thread);
+            }
+        }
+    }
+
+    private synchronized void disconnect(FrameProxy proxy, Random faults) throws Exception {
+        if (faults.nextInt(CUTS_PER_RESTART) == 0) {
+            restartBroker();
+        } else {
+            proxy.cut();
+        }
+    }
+
+    private static void drain(ConnectionFactory factory, Queue queue, Ledger ledger) {
+        try (JMSContext context = factory.createContext()) {
+            JMSConsumer consumer = context.createConsumer(queue);
+            Set<Integer> outstanding = ledger.outstanding();
+            while (true) {
+                String id = outstanding.isEmpty()
+                        ? consumer.receiveBodyNoWait(String.class)
+                        : consumer.receiveBody(String.class, DRAIN_TIMEOUT_MS);
+                if (id == null) {
+                    return;
+                }
+                outstanding.remove(Integer.valueOf(id));
+                ledger.onConsumed(List.of(Integer.valueOf(id)), Outcome.CONFIRMED);
+            }
+        }
+    }
+
+    private static Set<Thread> clientThreads() {
+        Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
+        threads.removeIf(thread -> !thread.getName().matches("epona-(client|listener|exception).*"));
+        return threads;
+    }
+}

@@ -1,0 +1,166 @@
+package io.epona.system.model;
+
+import io.epona.jms.EponaJms;
+import io.epona.jms.admin.DelayedMessages;
+import io.epona.jms.admin.DestinationInfo;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Replay;
+import io.epona.jms.admin.Schedule;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.DestinationState;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.Selector;
+import jakarta.jms.Connection;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+
+/** Performs the model's administrative operations through {@link EponaAdmin}. */
+final class JmsAdmin implements AdminDriver {
+    private static final LongConsumer NO_PROGRESS = count -> {};
+
+    /** Never due during a run, unless that is at midnight before a leap day. */
+    private static final String SELDOM = "0 0 29 2 *";
+
+    private final EponaAdmin admin;
+    private final Connection connection;
+    private final JmsMessages messages;
+    private final ModelClock clock;
+
+    /** @param connection any, for searches */
+    JmsAdmin(EponaAdmin admin, Connection connection, JmsMessages messages, ModelClock clock) {
+        this.admin = admin;
+        this.connection = connection;
+        this.messages = messages;
+        this.clock = clock;
+    }
+
+    private static String uri(Address address) {
+        return (address.isTopic() ? "topic://" : "queue://") + address.name();
+    }
+
+    @Override
+    public Result create(Address destination) {
+        return JmsCall.attempt(
+                destination.isTopic()
+                        ? () -> admin.createTopic(destination.name())
+                        : () -> admin.createQueue(destination.name()));
+    }
+
+    @Override
+    public Result delete(Address destination, boolean isForced, Set<Integer> closed) {
+        String name = destination.name();
+        return JmsCall.count(
+                () -> destination.isTopic() ? admin.deleteTopic(name, isForced) : admin.deleteQueue(name, isForced));
+    }
+
+    @Override
+    public Result setProperties(Address destination, Map<String, String> changes) {
+        return JmsCall.attempt(
+                destination.isTopic()
+                        ? () -> admin.setTopicProperties(destination.name(), true, changes)
+                        : () -> admin.setQueueProperties(destination.name(), true, changes));
+    }
+
+    @Override
+    public Result purge(Address queue, Selector selector, int limit) {
+        return JmsCall.count(() ->
+                admin.purge(queue.name(), selector.text(), limit, NO_PROGRESS).count());
+    }
+
+    @Override
+    public Result move(Address queue, Address target, Selector selector, int limit) {
+        return JmsCall.count(() -> admin.move(queue.name(), target.name(), selector.text(), limit, NO_PROGRESS)
+                .count());
+    }
+
+    @Override
+    public Result reschedule(Address queue, Selector selector, long dueMs) {
+        DelayedMessages delayed = JmsCall.get(() -> admin.delayed(queue.name()));
+        Instant due = dueMs == 0 ? null : clock.future(dueMs);
+        return JmsCall.count(() -> (dueMs < 0
+                        ? delayed.cancel(selector.text(), EponaAdmin.NO_LIMIT, NO_PROGRESS)
+                        : delayed.reschedule(selector.text(), due, EponaAdmin.NO_LIMIT, NO_PROGRESS))
+                .count());
+    }
+
+    @Override
+    public Result replay(Address source, Address target, Selector selector, long fromMs, long toMs) {
+        Replay replay =
+                new Replay(!source.isTopic(), source.name(), clock.start(), null, selector.text(), target.name());
+        return JmsCall.count(() -> admin.replay(replay, NO_PROGRESS));
+    }
+
+    @Override
+    public Result seek(String clientId, String subscription, long fromMs) {
+        return JmsCall.attempt(() -> admin.seek(clientId, subscription, clock.point(fromMs)));
+    }
+
+    @Override
+    public Result createSchedule(ScheduleSpec schedule) {
+        return JmsCall.attempt(() -> admin.createSchedule(new Schedule(
+                schedule.name(),
+                SELDOM,
+                ZoneId.of("UTC"),
+                uri(schedule.destination()),
+                new String(schedule.body().bytes(), StandardCharsets.UTF_8),
+                schedule.labels().properties())));
+    }
+
+    @Override
+    public Result deleteSchedule(String name) {
+        return JmsCall.attempt(() -> admin.deleteSchedule(name));
+    }
+
+    @Override
+    public Map<Address, DestinationState> destinations() {
+        Map<Address, DestinationState> states = new HashMap<>();
+        for (DestinationInfo info : JmsCall.get(() -> admin.destinations(""))) {
+            if (info.name().startsWith(ModelBroker.FOREIGN_PREFIX)) {
+                continue;
+            }
+            states.put(
+                    new Address(info.name(), !info.isQueue()),
+                    new DestinationState(info.messages(), info.inFlight(), info.delayed(), info.properties()));
+        }
+        return states;
+    }
+
+    @Override
+    public Map<String, Long> subscriptions(Address topic) {
+        return JmsCall.get(() -> admin.subscriptions(topic.name())).stream()
+                .collect(Collectors.toMap(info -> info.clientId() + "/" + info.name(), info -> info.messages()));
+    }
+
+    @Override
+    public boolean isStored(Message message) {
+        return JmsCall.get(() -> EponaJms.isStored(connection, messages.messageIds.get(message.id())));
+    }
+
+    @Override
+    public void readReports(Address destination, Message message) {
+        for (String report : List.of("status", "destinations", "connections", "consumers", "schedules")) {
+            rows(report, "");
+        }
+        rows("pastMessages", (destination.isPattern() ? "*" : uri(destination)) + " 0 0 " + Selector.RED.text());
+        if (message != null) {
+            rows("messageTrace", messages.messageIds.get(message.id()));
+        }
+    }
+
+    List<Map<String, Object>> rows(String report, String about) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        JmsCall.run(() -> admin.forEachRow(report, about, rows::add));
+        return rows;
+    }
+}

@@ -1,0 +1,131 @@
+package io.epona.system.model;
+
+import io.epona.jms.EponaJms;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.BranchXid;
+import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.driver.SessionId;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/** One run of an application: a connection with a session of each mode. It fetches nothing ahead. */
+final class JmsApplication implements AutoCloseable {
+    private static final int FORMAT_ID = 7;
+    private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    final XAConnection connection;
+    /** The name of its connection in reports. */
+    final String name;
+
+    private final List<FrameProxy> proxies = new ArrayList<>();
+    private final Map<SessionId.Mode, Session> sessions = new EnumMap<>(SessionId.Mode.class);
+    private final XAResource resource;
+    private int branchCount;
+    private boolean isInBranch;
+
+    JmsApplication(List<Integer> brokerPorts, String name, String clientId) throws JMSException, IOException {
+        this.name = name;
+        for (int port : brokerPorts) {
+            proxies.add(new FrameProxy(port));
+        }
+        String uri = ModelBroker.uri(proxies.stream().map(FrameProxy::port).toList());
+        connection = new EponaXAConnectionFactory(uri + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name)
+                .createXAConnection();
+        if (!clientId.isEmpty()) {
+            connection.setClientID(clientId);
+        }
+        XASession xa = connection.createXASession();
+        resource = xa.getXAResource();
+        sessions.put(SessionId.Mode.XA, xa);
+        sessions.put(SessionId.Mode.TRANSACTED, connection.createSession(Session.SESSION_TRANSACTED));
+        sessions.put(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE, connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE));
+        connection.start();
+    }
+
+    Session session(SessionId.Mode mode) {
+        return sessions.get(mode);
+    }
+
+    /** The session, for sending or receiving; an XA session works on a branch from now on. */
+    Session working(SessionId.Mode mode) throws XAException {
+        if (mode == SessionId.Mode.XA && !isInBranch) {
+            resource.start(xid(branch()), XAResource.TMNOFLAGS);
+            isInBranch = true;
+        }
+        return session(mode);
+    }
+
+    String branch() {
+        return name + "-" + branchCount;
+    }
+
+    static BranchXid xid(String branch) {
+        return BranchXid.of(FORMAT_ID, branch.getBytes(StandardCharsets.UTF_8), new byte[] {1});
+    }
+
+    /** Ends the branch, which the caller completes. */
+    BranchXid endBranch() throws XAException {
+        working(SessionId.Mode.XA);
+        BranchXid xid = xid(branch());
+        isInBranch = false;
+        branchCount++;
+        resource.end(xid, XAResource.TMSUCCESS);
+        return xid;
+    }
+
+    /** Ends the branch that an empty receive began. The model does not know it, and it would keep a closed connection open. */
+    void dropEmptyBranch() throws XAException {
+        if (isInBranch) {
+            resource.rollback(endBranch());
+        }
+    }
+
+    XAResource resource() {
+        return resource;
+    }
+
+    /** Returns when the connection is resumed, and the broker has all that was sent. */
+    void roundTrip() throws JMSException {
+        connection.createSession().close();
+    }
+
+    void dropSocket() {
+        proxies.forEach(FrameProxy::cut);
+    }
+
+    /**
+     * The last frames of a close get no response. If a proxy dropped them, the broker would keep the consumers for a
+     * resume. A connection with an active branch stays open, so reaching the deadline is not a failure.
+     */
+    private void awaitProxies() {
+        long startNs = System.nanoTime();
+        while (proxies.stream().anyMatch(proxy -> proxy.socketCount() > 0)
+                && System.nanoTime() - startNs < CLOSE_LIMIT_NS) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    @Override
+    public void close() throws JMSException, IOException {
+        try {
+            connection.close();
+            awaitProxies();
+        } finally {
+            for (FrameProxy proxy : proxies) {
+                proxy.close();
+            }
+        }
+    }
+}

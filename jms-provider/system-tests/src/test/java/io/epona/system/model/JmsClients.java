@@ -1,0 +1,299 @@
+package io.epona.system.model;
+
+import io.epona.jms.EponaJms;
+import io.epona.server.cli.CliRun;
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.Decision;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.Message;
+import io.epona.testing.driver.Result;
+import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.SessionId;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.QueueBrowser;
+import jakarta.jms.Session;
+import jakarta.jms.TemporaryQueue;
+import jakarta.jms.TemporaryTopic;
+import jakarta.jms.Topic;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/** Performs the model's client operations through the JMS API. */
+final class JmsClients implements ClientDriver {
+    private final ModelBroker broker;
+    private final JmsMessages messages;
+    private final ModelClock clock;
+    private final JmsApplication[] applications = new JmsApplication[SessionId.CLIENTS];
+    /** Browses, and acts as the transaction manager in recovery. */
+    private final JmsApplication operator;
+
+    private final Map<Integer, Open> consumers = new HashMap<>();
+    /** Every message that was received, by the tag of its delivery. */
+    private final List<jakarta.jms.Message> received = new ArrayList<>();
+
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private int applicationCount;
+
+    private record Open(SessionId session, MessageConsumer consumer) {}
+
+    JmsClients(ModelBroker broker, JmsMessages messages, ModelClock clock) {
+        this.broker = broker;
+        this.messages = messages;
+        this.clock = clock;
+        operator = JmsCall.get(() -> new JmsApplication(broker.ports(), "operator", ""));
+        IntStream.range(0, SessionId.CLIENTS).forEach(this::start);
+    }
+
+    private void start(int client) {
+        applications[client] = JmsCall.get(
+                () -> new JmsApplication(broker.ports(), "app" + ++applicationCount, SessionId.clientId(client)));
+    }
+
+    JmsApplication application(int client) {
+        return applications[client];
+    }
+
+    JmsApplication operator() {
+        return operator;
+    }
+
+    List<JmsApplication> all() {
+        return Stream.concat(Stream.of(applications), Stream.of(operator)).toList();
+    }
+
+    private Session session(SessionId id) {
+        return applications[id.client()].session(id.mode());
+    }
+
+    @Override
+    public List<Result> send(SessionId id, List<Message> sent) {
+        List<Result> results = sent.stream()
+                .map(message -> JmsCall.attempt(() -> messages.send(session(id), message, clock.nowMs())))
+                .toList();
+        JmsCall.run(applications[id.client()]::roundTrip);
+        return results;
+    }
+
+    @Override
+    public void sendInTransaction(SessionId id, List<Message> sent) {
+        JmsApplication application = applications[id.client()];
+        sent.forEach(
+                message -> JmsCall.run(() -> messages.send(application.working(id.mode()), message, clock.nowMs())));
+        JmsCall.run(application::roundTrip);
+    }
+
+    @Override
+    public Result commit(SessionId id, List<Delivery> consumed) {
+        JmsApplication application = applications[id.client()];
+        return JmsCall.attempt(() -> {
+            switch (id.mode()) {
+                case XA -> application.resource().commit(application.endBranch(), true);
+                case TRANSACTED -> session(id).commit();
+                default -> acknowledge(consumed);
+            }
+        });
+    }
+
+    private void acknowledge(List<Delivery> consumed) throws JMSException {
+        for (Delivery delivery : consumed) {
+            received.get((int) delivery.tag()).acknowledge();
+        }
+    }
+
+    @Override
+    public void rollBack(SessionId id, List<Delivery> seen) {
+        JmsApplication application = applications[id.client()];
+        JmsCall.run(() -> {
+            switch (id.mode()) {
+                case XA -> rollBackBranch(application);
+                case TRANSACTED -> session(id).rollback();
+                default -> session(id).recover();
+            }
+        });
+    }
+
+    private static void rollBackBranch(JmsApplication application) throws XAException {
+        String branch = application.branch();
+        try {
+            application.endBranch();
+        } catch (XAException e) {
+            if (e.errorCode < XAException.XA_RBBASE || e.errorCode > XAException.XA_RBEND) {
+                throw e;
+            }
+        }
+        application.resource().rollback(JmsApplication.xid(branch));
+    }
+
+    @Override
+    public String branch(SessionId id) {
+        return applications[id.client()].branch();
+    }
+
+    @Override
+    public Result prepare(SessionId id, List<Delivery> consumed) {
+        JmsApplication application = applications[id.client()];
+        return JmsCall.attempt(() -> application.resource().prepare(application.endBranch()));
+    }
+
+    @Override
+    public Result decide(String branch, Decision decision) {
+        return switch (decision) {
+            case COMMIT -> JmsCall.attempt(() -> operator.resource().commit(JmsApplication.xid(branch), false));
+            case ROLLBACK -> JmsCall.attempt(() -> operator.resource().rollback(JmsApplication.xid(branch)));
+            case OPERATOR_COMMIT -> decideByCommand(branch, "commit");
+            case OPERATOR_ROLLBACK -> decideByCommand(branch, "rollback");
+            default -> throw unsupported(Feature.CHECKED_TRANSACTIONS);
+        };
+    }
+
+    private Result decideByCommand(String branch, String verb) {
+        String xid = JmsApplication.xid(branch).toString();
+        CliRun decided = CliRun.run("", "tx", verb, xid, "--url", broker.uri());
+        JmsCall.attempt(() -> operator.resource().forget(JmsApplication.xid(branch)));
+        return decided.exitCode() == 0 ? Result.ACCEPTED : Result.rejected(decided.toString());
+    }
+
+    @Override
+    public Set<String> preparedBranches() {
+        return Stream.of(JmsCall.get(() -> operator.resource().recover(XAResource.TMSTARTRSCAN)))
+                .map(xid -> new String(xid.getGlobalTransactionId(), StandardCharsets.UTF_8))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Result open(ConsumerSpec spec) {
+        return JmsCall.attempt(() -> consumers.put(spec.id(), new Open(spec.session(), create(spec))));
+    }
+
+    private MessageConsumer create(ConsumerSpec spec) throws JMSException {
+        Session session = session(spec.session());
+        Destination destination = messages.destination(session, spec.destination());
+        if (spec.fromMs() != ConsumerSpec.NOW) {
+            destination = EponaJms.beginningAt((Topic) destination, clock.point(spec.fromMs()));
+        }
+        String selector = spec.selector().text();
+        return switch (spec.kind()) {
+            case PLAIN -> session.createConsumer(destination, selector, spec.isNoLocal());
+            case SHARED -> session.createSharedConsumer((Topic) destination, spec.subscription(), selector);
+            case DURABLE ->
+                session.createDurableConsumer((Topic) destination, spec.subscription(), selector, spec.isNoLocal());
+            case SHARED_DURABLE ->
+                session.createSharedDurableConsumer((Topic) destination, spec.subscription(), selector);
+        };
+    }
+
+    @Override
+    public void close(int consumer, List<Delivery> seen) {
+        JmsCall.run(consumers.remove(consumer).consumer()::close);
+    }
+
+    @Override
+    public void pull(int id, int credit) {
+        Open open = consumers.get(id);
+        JmsCall.run(() -> {
+            applications[open.session().client()].working(open.session().mode());
+            for (int left = credit; left > 0; left--) {
+                jakarta.jms.Message message = open.consumer().receiveNoWait();
+                if (message == null) {
+                    return;
+                }
+                deliveries.add(messages.delivery(id, received.size(), message));
+                received.add(message);
+            }
+        });
+    }
+
+    @Override
+    public List<Delivery> takeDeliveries() {
+        List<Delivery> taken = List.copyOf(deliveries);
+        deliveries.clear();
+        return taken;
+    }
+
+    @Override
+    public void forget(List<Delivery> gone) {
+        // They are settled with whatever their session settles next.
+    }
+
+    @Override
+    public List<Delivery> browse(Address queue, Selector selector) {
+        Session session = operator.session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        List<Delivery> browsed = new ArrayList<>();
+        JmsCall.run(() -> {
+            try (QueueBrowser browser = session.createBrowser(session.createQueue(queue.name()), selector.text())) {
+                for (Enumeration<?> all = browser.getEnumeration(); all.hasMoreElements(); ) {
+                    browsed.add(messages.delivery(0, browsed.size(), (jakarta.jms.Message) all.nextElement()));
+                }
+            }
+        });
+        return browsed;
+    }
+
+    @Override
+    public Result unsubscribe(int client, String subscription) {
+        return JmsCall.attempt(() -> applications[client]
+                .session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE)
+                .unsubscribe(subscription));
+    }
+
+    @Override
+    public void createTemporary(int client, Address address) {
+        Session session = applications[client].session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        messages.temporaries.put(
+                address,
+                JmsCall.get(() -> address.isTopic() ? session.createTemporaryTopic() : session.createTemporaryQueue()));
+    }
+
+    @Override
+    public Result deleteTemporary(int client, Address address) {
+        Destination temporary = messages.temporaries.get(address);
+        return JmsCall.attempt(
+                address.isTopic() ? ((TemporaryTopic) temporary)::delete : ((TemporaryQueue) temporary)::delete);
+    }
+
+    @Override
+    public void reconnect(int client) {
+        JmsCall.attempt(applications[client]::dropEmptyBranch);
+        JmsCall.run(applications[client]::close);
+        start(client);
+    }
+
+    @Override
+    public Result sendBlocked(SessionId session, Message message, Runnable action) {
+        throw unsupported(Feature.VIRTUAL_TIME);
+    }
+
+    @Override
+    public void grant(int consumer, int credit) {
+        throw unsupported(Feature.PREFETCH);
+    }
+
+    @Override
+    public void giveBack(Delivery delivery, boolean isExpired) {
+        throw unsupported(Feature.PREFETCH);
+    }
+
+    @Override
+    public List<Delivery> load(List<Delivery> loaded, SessionId session, int consumer) {
+        throw unsupported(Feature.CONNECTION_CONSUMERS);
+    }
+
+    static UnsupportedOperationException unsupported(Feature feature) {
+        return new UnsupportedOperationException("only the simulation has this: feature=" + feature);
+    }
+}

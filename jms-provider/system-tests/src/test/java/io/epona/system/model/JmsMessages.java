@@ -1,0 +1,93 @@
+package io.epona.system.model;
+
+import io.epona.testing.driver.Address;
+import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.Message;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Translates messages and destinations between the model and JMS. */
+final class JmsMessages {
+    /** The model's clock stands still here, so one model second must be longer than any run. */
+    static final long TIME_FACTOR = 3_600;
+
+    private static final Set<String> PROVIDERS_OWN = Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup");
+
+    /** The client names its temporary destinations itself. */
+    final Map<Address, Destination> temporaries = new HashMap<>();
+
+    /** The {@code JMSMessageID} of each message that was sent. */
+    final Map<String, String> messageIds = new HashMap<>();
+
+    Destination destination(Session session, Address address) throws JMSException {
+        if (address.isTemporary()) {
+            return temporaries.get(address);
+        }
+        return address.isTopic() ? session.createTopic(address.name()) : session.createQueue(address.name());
+    }
+
+    private Address address(Destination destination) throws JMSException {
+        for (Map.Entry<Address, Destination> temporary : temporaries.entrySet()) {
+            if (temporary.getValue().equals(destination)) {
+                return temporary.getKey();
+            }
+        }
+        return destination instanceof Topic topic
+                ? Address.topic(topic.getTopicName())
+                : Address.queue(((jakarta.jms.Queue) destination).getQueueName());
+    }
+
+    void send(Session session, Message message, long nowMs) throws JMSException {
+        BytesMessage sent = session.createBytesMessage();
+        sent.writeBytes(message.body().bytes());
+        sent.setStringProperty(Message.ID, message.id());
+        for (Map.Entry<String, String> property : message.labels().properties().entrySet()) {
+            sent.setStringProperty(property.getKey(), property.getValue());
+        }
+        try (MessageProducer producer = session.createProducer(null)) {
+            producer.setDeliveryDelay(untilMs(message.deliveryTimeMs(), nowMs));
+            producer.send(
+                    destination(session, message.destination()),
+                    sent,
+                    message.isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT,
+                    message.priority(),
+                    untilMs(message.expirationMs(), nowMs));
+        }
+        messageIds.put(message.id(), sent.getJMSMessageID());
+    }
+
+    private static long untilMs(long timeMs, long nowMs) {
+        return timeMs == 0 ? 0 : (timeMs - nowMs) * TIME_FACTOR;
+    }
+
+    Delivery delivery(int consumer, long tag, jakarta.jms.Message message) throws JMSException {
+        Map<String, String> properties = new TreeMap<>();
+        for (Enumeration<?> names = message.getPropertyNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            properties.put(name, message.getStringProperty(name));
+        }
+        properties.keySet().removeAll(PROVIDERS_OWN);
+        byte[] body = message.getBody(byte[].class);
+        return new Delivery(
+                consumer,
+                tag,
+                message.getIntProperty("JMSXDeliveryCount"),
+                address(message.getJMSDestination()),
+                new Delivery.Headers(
+                        message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT,
+                        message.getJMSPriority(),
+                        message.getJMSExpiration() != 0),
+                properties,
+                body == null ? new byte[0] : body);
+    }
+}

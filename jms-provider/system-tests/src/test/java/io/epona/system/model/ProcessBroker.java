@@ -1,0 +1,75 @@
+package io.epona.system.model;
+
+import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.CliRun;
+import io.epona.testing.Ports;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.model.Violation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** A broker process with small segments. Its data is verified each time that it has ended. */
+final class ProcessBroker implements ModelBroker {
+    private static final int SEGMENT_LENGTH = 64 * 1024;
+
+    /** A start takes a second, so most crash opportunities are skipped. */
+    private static final int CRASH_ONE_IN = 10;
+
+    private final Path data;
+    private final Path config;
+    private final int port = Ports.next();
+    private volatile CliProcess process;
+
+    /** @param directory an empty one */
+    ProcessBroker(BrokerSetup setup, Path directory) {
+        data = directory.resolve("data");
+        config = directory.resolve("epona.properties");
+        List<String> lines = new ArrayList<>(List.of(
+                "port=" + port,
+                "http.port=-1",
+                "journal.segmentLength=" + SEGMENT_LENGTH,
+                "limits.transaction=2000",
+                "resumeGraceMs=60000",
+                "destinations.autoCreate=" + !setup.has(Feature.NO_AUTO_CREATE)));
+        setup.patternSettings().forEach((key, value) -> lines.add("destinations.#." + key + "=" + value));
+        JmsCall.run(() -> Files.write(config, lines));
+        start();
+    }
+
+    private void start() {
+        JmsCall.run(() -> {
+            process = CliProcess.start("run", "--config", config.toString(), "--data", data.toString());
+            process.awaitReady();
+        });
+    }
+
+    @Override
+    public List<Integer> ports() {
+        return List.of(port);
+    }
+
+    @Override
+    public boolean takesCrash(Random random) {
+        return random.nextInt(CRASH_ONE_IN) == 0;
+    }
+
+    @Override
+    public void restart(boolean isGraceful) {
+        if (isGraceful) {
+            JmsCall.run(process::terminate);
+        }
+        close();
+        start();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+        CliRun verify = CliRun.run("", "journal", "verify", data.toString());
+        Violation.unless(verify.exitCode() == 0, "journal verify fails", verify::toString);
+    }
+}

@@ -1,0 +1,23 @@
+package io.epona.system.model;
+
+import io.epona.testing.scenario.ModelCheck;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The operations of the broker's model-based test, through the JMS client and a broker process.
+ *
+ * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
+ */
+class ProcessModelSystemTest {
+    private static final int SEED_COUNT = 3;
+    private static final int OPERATIONS = 150;
+    private static final int SHRINK_RUNS = 6;
+
+    @Test
+    void shouldMatchTheModel(@TempDir Path directory) {
+        new ModelCheck(setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
+                .runSeeds(SEED_COUNT);
+    }
+}

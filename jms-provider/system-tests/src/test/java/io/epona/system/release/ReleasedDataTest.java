@@ -1,0 +1,102 @@
+package io.epona.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Retention;
+import io.epona.broker.settings.Tracking;
+import io.epona.server.cli.CliRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The data directories and export files of past releases open whole. */
+class ReleasedDataTest {
+    private static final String FIRST = "315fe54-single";
+    private static final String SECOND = "7c3f67c2-single";
+
+    @TempDir
+    private Path directory;
+
+    private static EponaBroker start(Path data) throws BrokerStartException {
+        return EponaBroker.builder()
+                .dataDirectory(data)
+                .port(0)
+                .resumeGraceMs(0)
+                .start();
+    }
+
+    private static void assertSucceeds(String... arguments) {
+        CliRun run = CliRun.run("", arguments);
+        assertEquals(0, run.exitCode(), run::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST, SECOND})
+    void shouldOpenFromTheCheckpoint(String release) throws Exception {
+        ReleasedData.unpack(release, directory);
+        assertSucceeds("journal", "verify", directory.toString());
+
+        try (EponaBroker broker = start(directory)) {
+            new ReleasedData(broker.uri()).assertWhole();
+        }
+
+        assertSucceeds("journal", "verify", directory.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST, SECOND})
+    void shouldOpenFromTheLogAlone(String release) throws Exception {
+        ReleasedData.unpack(release, directory);
+        Files.delete(directory.resolve("journal/checkpoint.epc"));
+
+        try (EponaBroker broker = start(directory)) {
+            new ReleasedData(broker.uri()).assertWhole();
+        }
+    }
+
+    @Test
+    void shouldKeepSchedulesIndexesAndHistory() throws Exception {
+        ReleasedData.unpack(SECOND, directory);
+
+        try (EponaBroker broker = EponaBroker.builder()
+                .dataDirectory(directory)
+                .port(0)
+                .resumeGraceMs(0)
+                .destinations(DestinationSettings.DEFAULT.with(
+                        "#",
+                        DeliveryPolicy.DEFAULT,
+                        DestinationLimits.NONE,
+                        new Retention(0, 1_000_000),
+                        new Tracking(List.of("customer"), Tracking.Trace.ON)))
+                .start()) {
+            new ReleasedData(broker.uri()).assertScheduleIndexAndHistory();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST, SECOND})
+    void shouldImportTheExport(String release) throws Exception {
+        ReleasedData.unpack(release, directory);
+        Path imported = directory.resolve("imported");
+
+        assertSucceeds(
+                "journal",
+                "import",
+                imported.toString(),
+                "--file",
+                directory.resolve("export.jsonl").toString());
+
+        try (EponaBroker broker = start(imported)) {
+            new ReleasedData(broker.uri()).assertMessages();
+        }
+    }
+}
