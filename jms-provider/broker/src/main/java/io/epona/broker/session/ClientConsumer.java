@@ -70,7 +70,7 @@ final class ClientConsumer implements DeliveryTarget {
         this.sinceMs = service.nowMs();
         source.queue().attach(consumer);
         if (subscription != null) {
-            subscription.join(this);
+            subscription.join(consumer);
         }
     }
 
@@ -91,7 +91,7 @@ final class ClientConsumer implements DeliveryTarget {
         this.sinceMs = source.sinceMs;
         this.isClosed = true;
         if (subscription != null) {
-            subscription.join(this);
+            subscription.join(consumer);
         }
     }
 
@@ -348,7 +348,7 @@ final class ClientConsumer implements DeliveryTarget {
     /** Removes the closed, fully settled consumer from its subscription. */
     void leave() {
         if (subscription != null) {
-            subscription.leave(this);
+            subscription.leave(consumer);
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * through {@link SessionAcknowledger}. {@link SessionConfirmer} reports their outcomes to the client.
  */
 final class ClientSession implements BranchMember {
-    private final Connection connection;
+    private final Sender sender;
     private final int number;
     private final long producerId;
     private final EffectWriter effects;
@@ -44,7 +44,7 @@ final class ClientSession implements BranchMember {
     private int answeredGeneration = -1;
 
     ClientSession(Service service, Connection connection, int number, long producerId) {
-        this.connection = connection;
+        this.sender = connection.sender();
         this.number = number;
         this.producerId = producerId;
         this.effects = service.state().effects();
@@ -54,11 +54,13 @@ final class ClientSession implements BranchMember {
         this.transaction = new Transaction(service.space());
         this.credit = new ProducerCredit(service, number, connection::tell);
         this.held = new HeldWork(service.loop());
-        this.confirmer = new SessionConfirmer(service, connection, number, producerId, credit);
-        // These read the fields above from the session, so they come last.
-        this.acknowledger = new SessionAcknowledger(service, connection, this);
-        this.sendPipeline = new SendPipeline(service, connection, this, credit);
-        this.committer = new LocalTransactionCommitter(service, this);
+        this.confirmer =
+                new SessionConfirmer(service, connection.socket(), connection.population(), number, producerId, credit);
+        this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
+        SessionProducer producer = new SessionProducer(number, producerId, sender, transaction, credit, held, confirmer);
+        SendAdmission admission = new SendAdmission(service.throttle(), acknowledger::hasUnacknowledged);
+        this.sendPipeline = new SendPipeline(service, producer, connection.permissions(), admission);
+        this.committer = new LocalTransactionCommitter(service, producer, acknowledger);
     }
 
     int number() {
@@ -92,7 +94,7 @@ final class ClientSession implements BranchMember {
 
     @Override
     public Sender sender() {
-        return connection.sender();
+        return sender;
     }
 
     @Override

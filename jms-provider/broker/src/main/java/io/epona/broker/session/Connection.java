@@ -31,6 +31,7 @@ public final class Connection {
     private final Population population;
     private final Permissions permissions;
     private final Sender sender;
+    private final CurrentSocket socket = new CurrentSocket();
     private final Int2ObjectHashMap<ClientSession> sessions = new Int2ObjectHashMap<>();
     private final QueueAttachments attachments;
     private final ConnectionConsumers consumers;
@@ -39,7 +40,6 @@ public final class Connection {
     private final int number;
     private final long sinceMs;
     private int generation;
-    private Peer peer;
     private Caller caller = Caller.NONE;
 
     /** @param number higher than that of every earlier connection */
@@ -158,12 +158,16 @@ public final class Connection {
 
     /** Returns the client's socket; null while detached. */
     public Peer peer() {
-        return peer;
+        return socket.peer();
+    }
+
+    CurrentSocket socket() {
+        return socket;
     }
 
     /** Returns when data was last read from the client, by {@link System#nanoTime}; 0 while detached. */
     long lastReadNs() {
-        return peer == null ? 0 : peer.lastReadNs();
+        return socket.lastReadNs();
     }
 
     /**
@@ -175,20 +179,18 @@ public final class Connection {
     }
 
     void attach(Peer newPeer, String newName) {
-        peer = newPeer;
+        socket.attach(newPeer);
         caller = Caller.of(newPeer, newName);
         generation++;
     }
 
     void detach() {
-        peer = null;
+        socket.detach();
     }
 
     /** Writes to the client's socket; does nothing while detached. */
     public void tell(Consumer<Peer> words) {
-        if (peer != null) {
-            words.accept(peer);
-        }
+        socket.write(words);
     }
 
     /** Returns null if there is no such session. */
@@ -226,7 +228,7 @@ public final class Connection {
         ClientSession session = session(number);
         endSession(session, Returns.Reason.UNSEEN);
         session.forgetProducer();
-        session.afterDurable(socket -> frames.done(socket, request));
+        session.afterDurable(peer -> frames.done(peer, request));
     }
 
     private void endSession(ClientSession session, Returns.Reason reason) {
@@ -260,7 +262,7 @@ public final class Connection {
      *     are retained
      */
     void end(boolean isOrderly) {
-        peer = null;
+        socket.detach();
         attachments.onConnectionClosing(isOrderly);
         for (ClientSession session : sessions.values().toArray(new ClientSession[0])) {
             endSession(session, isOrderly ? Returns.Reason.UNSEEN : Returns.Reason.LOST);

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Intake;
+import io.epona.broker.destination.Sender;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.transaction.Range;
@@ -15,20 +16,31 @@ import java.util.List;
  * group. A commit is ordered with the session's sends, and blocks like them on a full destination. Event loop only.
  */
 final class LocalTransactionCommitter {
-    private final ClientSession session;
+    /** The session's unacknowledged deliveries, of which a transaction consumes some. */
+    interface UnacknowledgedDeliveries {
+        /** Whether any of the ranges belongs to a consumer of the queue. */
+        boolean isConsuming(MessageQueue queue, Collection<Range> ranges);
+
+        /** Removes the messages as part of the open group of effects, which the commit record ends. */
+        void removeInTransaction(Range range);
+    }
+
+    private final long producerId;
+    private final Sender sender;
     private final Transaction transaction;
     private final HeldWork held;
-    private final SessionAcknowledger acknowledger;
+    private final UnacknowledgedDeliveries deliveries;
     private final SessionConfirmer confirmer;
     private final EffectWriter effects;
     private final Throttle throttle;
 
-    LocalTransactionCommitter(Service service, ClientSession session) {
-        this.session = session;
-        this.transaction = session.transaction();
-        this.held = session.held();
-        this.acknowledger = session.acknowledger();
-        this.confirmer = session.confirmer();
+    LocalTransactionCommitter(Service service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
+        this.producerId = producer.id();
+        this.sender = producer.sender();
+        this.transaction = producer.transaction();
+        this.held = producer.blocked();
+        this.deliveries = deliveries;
+        this.confirmer = producer.confirmer();
         this.effects = service.state().effects();
         this.throttle = service.throttle();
     }
@@ -63,7 +75,7 @@ final class LocalTransactionCommitter {
             confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
         } else {
             Intake obstacle = transaction.isRestricted()
-                    ? Intake.closedOf(transaction.targets(), queue -> isConsuming(queue, ranges))
+                    ? Intake.closedOf(transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
                     : null;
             if (obstacle != null && !obstacle.isRefusing()) {
                 return obstacle;
@@ -77,21 +89,15 @@ final class LocalTransactionCommitter {
         return null;
     }
 
-    private boolean isConsuming(MessageQueue queue, Collection<Range> ranges) {
-        return ranges.stream()
-                .map(range -> session.consumers().get(range.consumer()))
-                .anyMatch(consumer -> consumer != null && consumer.queue() == queue);
-    }
-
     private void apply(long sequence, Iterable<Range> ranges) {
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
-        transaction.publish(session.sender());
+        transaction.publish(sender);
         for (Range range : ranges) {
-            acknowledger.remove(range, false);
+            deliveries.removeInTransaction(range);
         }
         if (effects.lastPosition() != before) {
-            effects.transactionCommitted(session.producerId(), sequence);
+            effects.transactionCommitted(producerId, sequence);
         }
         confirmer.advance(sequence, before);
         confirmer.confirm(effects.confirmablePosition(), sequence, 0);

@@ -8,15 +8,17 @@ import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Target;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
+import java.util.function.BooleanSupplier;
 
 /** Rejects the sends of one session for which the disk or the heap budget has no room. Event loop only. */
 final class SendAdmission {
-    private final ClientSession session;
+    private final BooleanSupplier isConsuming;
     private final Throttle throttle;
     private final HeapBudget heap;
 
-    SendAdmission(Throttle throttle, ClientSession session) {
-        this.session = session;
+    /** @param isConsuming whether the session has unacknowledged deliveries */
+    SendAdmission(Throttle throttle, BooleanSupplier isConsuming) {
+        this.isConsuming = isConsuming;
         this.throttle = throttle;
         this.heap = throttle.heap();
     }
@@ -47,13 +49,9 @@ final class SendAdmission {
         long bytes = (long) HeapSizes.ENTRY * entryCount;
         if (bytes > 0
                 && !heap.tryCharge(Use.STORAGE, bytes)
-                && !(isConsuming() && heap.tryCharge(Use.DRAINING, bytes))) {
+                && !(isConsuming.getAsBoolean() && heap.tryCharge(Use.DRAINING, bytes))) {
             throw heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
         }
-    }
-
-    private boolean isConsuming() {
-        return session.consumers().values().stream().anyMatch(consumer -> consumer.unacknowledgedCount() > 0);
     }
 
     /** Whether further messages may wait in memory behind one whose destination is full. */

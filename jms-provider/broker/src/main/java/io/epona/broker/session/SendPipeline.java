@@ -6,6 +6,7 @@ import io.epona.broker.agent.ViolationException;
 import io.epona.broker.delivery.Publisher;
 import io.epona.broker.delivery.Traffic;
 import io.epona.broker.destination.Intake;
+import io.epona.broker.destination.Sender;
 import io.epona.broker.destination.Target;
 import io.epona.broker.store.EffectTerms;
 import io.epona.broker.store.EffectWriter;
@@ -26,8 +27,10 @@ import org.slf4j.LoggerFactory;
 final class SendPipeline {
     private static final Logger LOGGER = LoggerFactory.getLogger(SendPipeline.class);
 
-    private final Connection connection;
-    private final ClientSession session;
+    private final int sessionNumber;
+    private final long producerId;
+    private final Sender sender;
+    private final Permissions permissions;
     private final Transaction transaction;
     private final ProducerCredit credit;
     private final HeldWork held;
@@ -42,14 +45,16 @@ final class SendPipeline {
     /** The destination of the previous send, already authorized; null if there is none. */
     private Target lastTarget;
 
-    SendPipeline(Service service, Connection connection, ClientSession session, ProducerCredit credit) {
-        this.connection = connection;
-        this.session = session;
-        this.transaction = session.transaction();
-        this.credit = credit;
-        this.held = session.held();
-        this.admission = new SendAdmission(service.throttle(), session);
-        this.confirmer = session.confirmer();
+    SendPipeline(Service service, SessionProducer producer, Permissions permissions, SendAdmission admission) {
+        this.sessionNumber = producer.sessionNumber();
+        this.producerId = producer.id();
+        this.sender = producer.sender();
+        this.permissions = permissions;
+        this.transaction = producer.transaction();
+        this.credit = producer.credit();
+        this.held = producer.blocked();
+        this.admission = admission;
+        this.confirmer = producer.confirmer();
         this.publisher = service.state().publisher();
         this.effects = service.state().effects();
         this.memory = service.space().stores().memory();
@@ -120,7 +125,7 @@ final class SendPipeline {
             try (EffectTerms terms = effects.need(publisher.levelOf(message))) {
                 long before = effects.lastPosition();
                 boolean isStored = publisher.publish(
-                        target, message, connection.sender(), new Origin(session.producerId(), sequence), true);
+                        target, message, sender, new Origin(producerId, sequence), true);
                 confirmer.advance(sequence, before);
 
                 // 4. Confirm, once the append is as durable as the message requires.
@@ -144,9 +149,9 @@ final class SendPipeline {
             }
             Target target = authorize(message);
             admission.admitUnconfirmed(message, target);
-            publisher.publish(target, message, connection.sender(), null, true);
+            publisher.publish(target, message, sender, null, true);
         } catch (RefusedException e) {
-            publisher.logRefusal(connection.name(), e);
+            publisher.logRefusal(sender.name(), e);
         }
         requireConfirmationsNearLimit();
         credit.giveBack(message.length(), lastTarget);
@@ -169,7 +174,7 @@ final class SendPipeline {
 
     /** Resolves the message's destination and checks that the client has permission to send to it. */
     private Target authorize(StoredMessage message) throws RefusedException {
-        lastTarget = publisher.route(message, lastTarget, connection.permissions());
+        lastTarget = publisher.route(message, lastTarget, permissions);
         return lastTarget;
     }
 
@@ -178,7 +183,7 @@ final class SendPipeline {
         lastTarget = null;
         transaction.targets().forEach(target -> {
             try {
-                connection.permissions().checkSend(target.nameText(), target.isQueue());
+                permissions.checkSend(target.nameText(), target.isQueue());
             } catch (RefusedException e) {
                 transaction.addRefused(e.code(), e.getMessage());
             }
@@ -208,14 +213,14 @@ final class SendPipeline {
             // The client counts attempts by this text, so it must not vary with the damage.
             throw new ViolationException(
                     ErrorCode.DAMAGED_IN_TRANSIT,
-                    "sent message failed its checksum: session=" + session.number() + " sequence=" + sequence
+                    "sent message failed its checksum: session=" + sessionNumber + " sequence=" + sequence
                             + " checksum=" + Integer.toHexString(message.checksum()));
         }
         credit.use(message.length());
         credit.giveBack(message.length());
         LOGGER.warn(
                 "non-persistent message failed its checksum and was dropped: client={} length={}",
-                session.sender().name(),
+                sender.name(),
                 message.length());
     }
 }

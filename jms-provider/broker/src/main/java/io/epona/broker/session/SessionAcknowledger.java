@@ -12,7 +12,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
 
 /** Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop only. */
-final class SessionAcknowledger {
+final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
     /** The scratch list is shrunk after a range of more messages than this. */
     private static final int KEPT_CAPACITY = 64 * 1024;
 
@@ -23,10 +23,14 @@ final class SessionAcknowledger {
     private final Deliveries deliveries;
     private final LongArrayList removed = new LongArrayList();
 
-    SessionAcknowledger(Service service, Connection connection, ClientSession session) {
-        this.consumers = session.consumers();
-        this.connectionConsumers = connection.consumers();
-        this.confirmer = session.confirmer();
+    SessionAcknowledger(
+            Service service,
+            Int2ObjectHashMap<ClientConsumer> consumers,
+            ConnectionConsumers connectionConsumers,
+            SessionConfirmer confirmer) {
+        this.consumers = consumers;
+        this.connectionConsumers = connectionConsumers;
+        this.confirmer = confirmer;
         this.effects = service.state().effects();
         this.deliveries = service.deliveries();
     }
@@ -47,8 +51,25 @@ final class SessionAcknowledger {
         }
     }
 
+    /** Whether any consumer of the session has unacknowledged deliveries. */
+    boolean hasUnacknowledged() {
+        return consumers.values().stream().anyMatch(consumer -> consumer.unacknowledgedCount() > 0);
+    }
+
+    @Override
+    public boolean isConsuming(MessageQueue queue, Collection<Range> ranges) {
+        return ranges.stream()
+                .map(range -> consumers.get(range.consumer()))
+                .anyMatch(consumer -> consumer != null && consumer.queue() == queue);
+    }
+
+    @Override
+    public void removeInTransaction(Range range) {
+        remove(range, false);
+    }
+
     /** @param endsGroup false within a transaction, whose commit record ends the group of effects */
-    void remove(Range range, boolean endsGroup) {
+    private void remove(Range range, boolean endsGroup) {
         ClientConsumer consumer = consumers.get(range.consumer());
         if (consumer == null) {
             return;

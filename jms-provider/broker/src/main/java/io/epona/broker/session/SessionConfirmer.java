@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  * became durable together. Event loop only.
  */
 final class SessionConfirmer implements Confirmations.Listener {
-    private final Connection connection;
+    private final CurrentSocket socket;
+    private final Population population;
     private final int number;
     private final long producerId;
     private final ProducerCredit credit;
@@ -29,8 +30,15 @@ final class SessionConfirmer implements Confirmations.Listener {
     private boolean isConfirmDue;
     private boolean isAcknowledgeDue;
 
-    SessionConfirmer(Service service, Connection connection, int number, long producerId, ProducerCredit credit) {
-        this.connection = connection;
+    SessionConfirmer(
+            Service service,
+            CurrentSocket socket,
+            Population population,
+            int number,
+            long producerId,
+            ProducerCredit credit) {
+        this.socket = socket;
+        this.population = population;
         this.number = number;
         this.producerId = producerId;
         this.credit = credit;
@@ -60,7 +68,7 @@ final class SessionConfirmer implements Confirmations.Listener {
      */
     void confirm(long position, long sequence, int creditBytes) {
         unconfirmedCount++;
-        confirmations.addSend(position, this, sequence, creditBytes, connection.lastReadNs());
+        confirmations.addSend(position, this, sequence, creditBytes, socket.lastReadNs());
     }
 
     @Override
@@ -74,7 +82,7 @@ final class SessionConfirmer implements Confirmations.Listener {
      */
     void refuseForNow(long sequence, ErrorCode code, String text) {
         producers.refuse(producerId, sequence, code);
-        connection.tell(peer -> frames.sendRejected(peer, number, sequence, code, text));
+        socket.write(peer -> frames.sendRejected(peer, number, sequence, code, text));
     }
 
     /**
@@ -110,7 +118,7 @@ final class SessionConfirmer implements Confirmations.Listener {
     }
 
     void afterDurable(Consumer<Peer> answer) {
-        confirmations.addTask(effects.lastPosition(), () -> connection.tell(answer));
+        confirmations.addTask(effects.lastPosition(), () -> socket.write(answer));
     }
 
     @Override
@@ -134,7 +142,7 @@ final class SessionConfirmer implements Confirmations.Listener {
 
     @Override
     public void tell() {
-        Peer peer = connection.peer();
+        Peer peer = socket.peer();
         if (peer != null) {
             if (isConfirmDue) {
                 frames.sendConfirmed(peer, number, confirmedSequence);
@@ -149,7 +157,7 @@ final class SessionConfirmer implements Confirmations.Listener {
 
     /** Makes the client wait for the outcome of its next send. On the wire this is a rejection of sequence 0. */
     void requireConfirmations() {
-        connection.tell(peer -> frames.sendRejected(peer, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
+        socket.write(peer -> frames.sendRejected(peer, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
     }
 
     /** Rejects a send or commit that has waited too long for a full or paused destination. */
@@ -160,6 +168,6 @@ final class SessionConfirmer implements Confirmations.Listener {
 
     /** Returns the error text for a destination that accepts no messages, naming its slowest consumer. */
     String describe(Intake obstacle) {
-        return obstacle.describe() + connection.population().slowestAt(obstacle.fullQueue());
+        return obstacle.describe() + population.slowestAt(obstacle.fullQueue());
     }
 }

@@ -4,6 +4,7 @@ import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.delivery.Returns;
 import io.epona.broker.destination.Terms;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueConsumer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -15,7 +16,7 @@ final class VolatileSubscription implements Pace.Subscriber {
     private final Deliveries deliveries;
     private final Runnable onEnd;
     /** The consumers, including closed ones that still have messages in flight. */
-    private final Set<ClientConsumer> members = new LinkedHashSet<>();
+    private final Set<QueueConsumer> members = new LinkedHashSet<>();
 
     /** Supplies the number of the last historical message; null if the subscription did not start in history. */
     private LongSupplier pastEnd;
@@ -62,11 +63,11 @@ final class VolatileSubscription implements Pace.Subscriber {
         return queue;
     }
 
-    void join(ClientConsumer consumer) {
+    void join(QueueConsumer consumer) {
         members.add(consumer);
     }
 
-    void leave(ClientConsumer consumer) {
+    void leave(QueueConsumer consumer) {
         members.remove(consumer);
     }
 
@@ -95,8 +96,8 @@ final class VolatileSubscription implements Pace.Subscriber {
     void onClosed() {
         if (queue.consumerCount() == 0) {
             terms.topic().remove(queue);
-            for (ClientConsumer member : members) {
-                member.putBack(Long.MIN_VALUE, Long.MAX_VALUE, Returns.Reason.UNSEEN);
+            for (QueueConsumer member : members) {
+                deliveries.returns().putBack(member, Long.MIN_VALUE, Long.MAX_VALUE, Returns.Reason.UNSEEN);
             }
             members.clear();
             isEnded = true;

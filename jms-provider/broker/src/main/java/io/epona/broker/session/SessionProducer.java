@@ -1,0 +1,20 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.Sender;
+import io.epona.broker.transaction.Transaction;
+
+/**
+ * The producing side of one session: the identity and state that its sends and its commits share.
+ *
+ * @param sessionNumber the session's number within its connection
+ * @param id the producer id, under which sequences are recorded
+ * @param blocked the sends and commits that wait for a full or paused destination
+ */
+record SessionProducer(
+        int sessionNumber,
+        long id,
+        Sender sender,
+        Transaction transaction,
+        ProducerCredit credit,
+        HeldWork blocked,
+        SessionConfirmer confirmer) {}
