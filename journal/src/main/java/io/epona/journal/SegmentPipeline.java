@@ -2,6 +2,7 @@ package io.epona.journal;
 
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.segment.BackgroundSyncs;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentDrops;
 import io.epona.journal.segment.SegmentHeader;

@@ -7,7 +7,7 @@ import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.session.PeerHandler;
+import io.epona.broker.inbound.PeerHandler;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;

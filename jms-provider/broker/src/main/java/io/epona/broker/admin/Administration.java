@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.KnownValue;
@@ -11,14 +12,13 @@ import io.epona.broker.destination.Destinations;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.inbound.RequestHandler;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.session.Access;
 import io.epona.broker.session.Answers;
 import io.epona.broker.session.Connection;
 import io.epona.broker.session.Connections;
 import io.epona.broker.session.Permissions;
-import io.epona.broker.session.RequestHandler;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.users.Right;

@@ -2,9 +2,9 @@ package io.epona.broker.admin;
 
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.RefusedException;
+import io.epona.broker.inbound.RequestHandler;
 import io.epona.broker.session.Answers;
 import io.epona.broker.session.Connection;
-import io.epona.broker.session.RequestHandler;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.wire.MessageHeaderDecoder;

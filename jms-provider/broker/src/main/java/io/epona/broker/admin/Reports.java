@@ -1,24 +1,24 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.destination.Policies;
+import io.epona.broker.inbound.RequestHandler;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.Sheet;
 import io.epona.broker.schedule.Timetable;
-import io.epona.broker.session.Access;
 import io.epona.broker.session.Answers;
 import io.epona.broker.session.Connection;
 import io.epona.broker.session.ConnectionReport;
 import io.epona.broker.session.Connections;
 import io.epona.broker.session.ConsumerReport;
 import io.epona.broker.session.Permissions;
-import io.epona.broker.session.RequestHandler;
 import io.epona.broker.users.Right;
 import io.epona.broker.users.Scope;
 import io.epona.protocol.ErrorCode;

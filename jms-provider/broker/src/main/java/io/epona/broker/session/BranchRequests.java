@@ -47,11 +47,11 @@ public final class BranchRequests {
         this.answers = answers;
     }
 
-    void start(Connection connection, ClientSession session, long request, Branches.Start start) {
+    public void start(Connection connection, ClientSession session, long request, Branches.Start start) {
         answer(connection, session, request, branches.start(session, start));
     }
 
-    void end(Connection connection, ClientSession session, long request, Branches.End end) {
+    public void end(Connection connection, ClientSession session, long request, Branches.End end) {
         answer(connection, session, request, branches.end(session, end));
     }
 
@@ -63,7 +63,7 @@ public final class BranchRequests {
     }
 
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
-    void complete(
+    public void complete(
             Connection connection, ClientSession session, long request, BranchVerb verb, BranchXid xid, long parts) {
         complete(connection, session, new Completion(request, verb, xid, parts, loop.nanoTime()));
     }
@@ -123,7 +123,7 @@ public final class BranchRequests {
         return verb == BranchVerb.OPERATOR_COMMIT || verb == BranchVerb.OPERATOR_ROLLBACK;
     }
 
-    void list(Connection connection, ClientSession session, long request, boolean isAll) {
+    public void list(Connection connection, ClientSession session, long request, boolean isAll) {
         answers.readOnly(connection, request, () -> {
             // Any transaction manager may list prepared branches, because it needs them for recovery.
             if (isAll) {

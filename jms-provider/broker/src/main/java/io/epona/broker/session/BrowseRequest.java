@@ -7,7 +7,7 @@ package io.epona.broker.session;
  * @param priority the priority of the last message examined
  * @param afterMessage the number of the last message examined
  */
-record BrowseRequest(
+public record BrowseRequest(
         long request,
         int session,
         int messages,

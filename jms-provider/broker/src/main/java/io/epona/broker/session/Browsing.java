@@ -46,7 +46,7 @@ public final class Browsing {
     }
 
     /** Queues a request, to be served once all messages now in the queue are durable. */
-    void browse(Connection connection, BrowseRequest request) throws RefusedException {
+    public void browse(Connection connection, BrowseRequest request) throws RefusedException {
         ClientSession session = connection.session(request.session());
         Selector selector = answers.containment().get(connection, () -> validate(connection, request));
         MessageQueue queue = state.destinations().queue(request.queue(), connection.permissions());

@@ -21,7 +21,7 @@ import io.epona.protocol.Protocol;
 import java.util.concurrent.TimeUnit;
 
 /** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
-final class ClientConsumer implements DeliveryTarget {
+public final class ClientConsumer implements DeliveryTarget {
     /** A consumer that has acknowledged nothing for this long is slow, if messages are waiting. */
     private static final long SLOW_MS = 30_000;
 
@@ -167,7 +167,7 @@ final class ClientConsumer implements DeliveryTarget {
         return number;
     }
 
-    QueueConsumer place() {
+    public QueueConsumer place() {
         return consumer;
     }
 
@@ -208,7 +208,7 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /** Notes that the application waits for more messages before it settles those that it has. */
-    void starve() {
+    public void starve() {
         consumer.starve();
     }
 
@@ -266,7 +266,7 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /** Requeues any in-flight deliveries in the inclusive range, as not yet delivered to the application. */
-    void putBackAny(long from, long to) {
+    public void putBackAny(long from, long to) {
         if (consumer.hasAnyInFlight(from, to)) {
             putBack(from, to, Returns.Reason.UNSEEN);
         }
@@ -278,7 +278,7 @@ final class ClientConsumer implements DeliveryTarget {
         }
     }
 
-    void addCredit(long messages, long bytes) {
+    public void addCredit(long messages, long bytes) {
         consumer.addCredit(messages, bytes);
     }
 
@@ -299,7 +299,7 @@ final class ClientConsumer implements DeliveryTarget {
     }
 
     /** Handles the client's report that a message expired before it reached the application. */
-    void expire(long deliveryId) {
+    public void expire(long deliveryId) {
         deliveries.expire(consumer, deliveryId);
     }
 

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * <p>Sends go through {@link SendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
  * through {@link SessionAcknowledger}. {@link SessionConfirmer} reports their outcomes to the client.
  */
-final class ClientSession implements BranchMember {
+public final class ClientSession implements BranchMember {
     private final Sender sender;
     private final int number;
     private final long producerId;
@@ -72,20 +72,16 @@ final class ClientSession implements BranchMember {
         return producerId;
     }
 
-    SendPipeline sendPipeline() {
+    public SendPipeline sendPipeline() {
         return sendPipeline;
     }
 
-    LocalTransactionCommitter committer() {
+    public LocalTransactionCommitter committer() {
         return committer;
     }
 
-    SessionAcknowledger acknowledger() {
+    public SessionAcknowledger acknowledger() {
         return acknowledger;
-    }
-
-    SessionConfirmer confirmer() {
-        return confirmer;
     }
 
     HeldWork held() {
@@ -117,7 +113,7 @@ final class ClientSession implements BranchMember {
         return generation;
     }
 
-    Int2ObjectHashMap<ClientConsumer> consumers() {
+    public Int2ObjectHashMap<ClientConsumer> consumers() {
         return consumers;
     }
 
@@ -164,7 +160,7 @@ final class ClientSession implements BranchMember {
      *
      * @param delivered for each consumer, the last delivery that reached the application
      */
-    void recover(Iterable<Range> delivered) {
+    public void recover(Iterable<Range> delivered) {
         transaction.clear();
         acknowledger.recover(delivered);
     }

@@ -101,11 +101,11 @@ public final class Connection {
         return sessions.values();
     }
 
-    ConnectionConsumers consumers() {
+    public ConnectionConsumers consumers() {
         return consumers;
     }
 
-    QueueAttachments attachments() {
+    public QueueAttachments attachments() {
         return attachments;
     }
 
@@ -152,7 +152,7 @@ public final class Connection {
     }
 
     /** Returns the name used in log lines. */
-    String name() {
+    public String name() {
         return sender.name();
     }
 
@@ -198,7 +198,7 @@ public final class Connection {
         return sessions.get(number);
     }
 
-    ClientSession session(int number) {
+    public ClientSession session(int number) {
         ClientSession session = sessions.get(number);
         if (session == null) {
             throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "no such session: session=" + number);
@@ -207,7 +207,7 @@ public final class Connection {
     }
 
     /** @param patienceMs the send timeout, see {@link HeldWork#begin} */
-    void openSession(long request, int number, long producerId, long patienceMs) throws RefusedException {
+    public void openSession(long request, int number, long producerId, long patienceMs) throws RefusedException {
         ClientSession session = sessions.get(number);
         if (session == null) {
             if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
@@ -224,7 +224,7 @@ public final class Connection {
         session.open(request, generation, patienceMs);
     }
 
-    void closeSession(long request, int number) {
+    public void closeSession(long request, int number) {
         ClientSession session = session(number);
         endSession(session, Returns.Reason.UNSEEN);
         session.forgetProducer();
@@ -245,7 +245,7 @@ public final class Connection {
      * Completes a resume. Closes the sessions and consumers that the client has not reopened, and ends its message
      * reservations from before a broker restart.
      */
-    void finishResume() {
+    public void finishResume() {
         consumers.finishResume();
         for (ClientSession session : sessions.values().toArray(new ClientSession[0])) {
             if (session.generation() != generation) {

@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
-final class ConnectionConsumers {
+public final class ConnectionConsumers {
     private final Service service;
     private final Connection connection;
     private final Population population;
@@ -38,7 +38,7 @@ final class ConnectionConsumers {
     }
 
     /** Returns null if there is no such consumer. */
-    ClientConsumer find(int number) {
+    public ClientConsumer find(int number) {
         return consumers.get(number);
     }
 
@@ -87,7 +87,7 @@ final class ConnectionConsumers {
         return loaded;
     }
 
-    void close(ClientConsumer consumer, long deliveredTo) {
+    public void close(ClientConsumer consumer, long deliveredTo) {
         if (!consumer.isClosed()) {
             consumer.close(deliveredTo);
             if (consumer.queue().isDurable()) {
@@ -139,7 +139,7 @@ final class ConnectionConsumers {
      * Removes a consumer if it is closed and fully settled. This may happen within a group of records, so the
      * detachment is journaled later, by {@link QueueAttachments#recordDetachments}.
      */
-    void dropIfSpent(ClientConsumer consumer) {
+    public void dropIfSpent(ClientConsumer consumer) {
         if (consumer.isSpent()) {
             consumer.leave();
             consumer.session().consumers().remove(consumer.number());
@@ -162,7 +162,7 @@ final class ConnectionConsumers {
     }
 
     /** Makes the consumers eligible for dispatch again, now that the socket is writable. */
-    void onWritable() {
+    public void onWritable() {
         for (ClientConsumer consumer : consumers.values()) {
             consumer.lineUp();
         }

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.HeapBudget;
@@ -72,7 +73,7 @@ public final class Connections implements Recorded {
     }
 
     /** The connection that a handshake created or resumed. */
-    record Admission(Connection connection, boolean isResumed) {}
+    public record Admission(Connection connection, boolean isResumed) {}
 
     /**
      * Creates or resumes a connection.
@@ -80,7 +81,7 @@ public final class Connections implements Recorded {
      * @param user null for an anonymous client
      * @param name the name that the client gave the connection
      */
-    Admission admit(Peer peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
+    public Admission admit(Peer peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
             throws RefusedException {
         Connection known = byId.get(id);
         if (known != null && known.user() != user) {
@@ -151,7 +152,7 @@ public final class Connections implements Recorded {
     /**
      * Handles a socket that closed without a disconnect. The connection keeps its messages for the resume grace period.
      */
-    void detach(Connection connection, Peer peer) {
+    public void detach(Connection connection, Peer peer) {
         if (connection.peer() != peer) {
             return;
         }
@@ -169,7 +170,7 @@ public final class Connections implements Recorded {
     }
 
     /** Closes a connection and requeues its unacknowledged messages. */
-    void end(Connection connection, boolean isOrderly) {
+    public void end(Connection connection, boolean isOrderly) {
         takeOver(connection);
         connection.end(isOrderly);
         temporaryRequests.endAllOf(connection);

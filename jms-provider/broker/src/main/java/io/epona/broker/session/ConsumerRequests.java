@@ -59,7 +59,7 @@ public final class ConsumerRequests {
      *
      * @param from the start position if a subscription is created, see {@link Beginning#position}
      */
-    record Kind(boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, long from) {}
+    public record Kind(boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, long from) {}
 
     /**
      * The options that affect dispatch to a consumer.
@@ -68,14 +68,14 @@ public final class ConsumerRequests {
      * @param loads whether its deliveries are loaded into several sessions
      * @param saysWhenStarved whether the client reports when its application waits for more messages before settling
      */
-    record Manner(int priority, boolean loads, boolean saysWhenStarved) {}
+    public record Manner(int priority, boolean loads, boolean saysWhenStarved) {}
 
     /**
      * A request to open a consumer.
      *
      * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
      */
-    record OpenRequest(
+    public record OpenRequest(
             long request,
             int session,
             int consumer,
@@ -93,7 +93,7 @@ public final class ConsumerRequests {
      *
      * @param held pairs of delivery id and message number that a resuming client claims
      */
-    void open(Connection connection, OpenRequest request, LongArrayList held) throws RefusedException {
+    public void open(Connection connection, OpenRequest request, LongArrayList held) throws RefusedException {
         ClientSession session = connection.session(request.session());
         ClientConsumer known = connection.consumers().find(request.consumer());
         if (known != null && (!request.isResumed() || known.session() != session)) {
@@ -136,7 +136,7 @@ public final class ConsumerRequests {
      *
      * @param held as in {@link #open}
      */
-    void holdMore(Connection connection, int number, LongArrayList held) {
+    public void holdMore(Connection connection, int number, LongArrayList held) {
         ClientConsumer consumer = connection.consumers().find(number);
         if (consumer == null) {
             // The open was rejected or the queue was deleted, and the client has been notified.
@@ -203,7 +203,7 @@ public final class ConsumerRequests {
      *
      * @param endsCredit whether to revoke the consumer's remaining credit afterwards
      */
-    void look(Connection connection, long request, int number, boolean endsCredit) {
+    public void look(Connection connection, long request, int number, boolean endsCredit) {
         ClientConsumer consumer = connection.consumers().find(number);
         int generation = connection.generation();
         Runnable answer = () -> {
@@ -356,7 +356,7 @@ public final class ConsumerRequests {
     }
 
     /** Deletes a durable subscription, shared or unshared. */
-    void unsubscribe(Connection connection, String name) throws RefusedException {
+    public void unsubscribe(Connection connection, String name) throws RefusedException {
         SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
         DurableSubscription known = state.destinations().subscription(key);
         if (known == null) {

@@ -8,15 +8,15 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
  * Moves deliveries from a consumer to another session of the same connection, which then settles them. This is how a
  * JMS {@code ConnectionConsumer} loads messages into server sessions.
  */
-final class Loading {
+public final class Loading {
     private final Answers answers;
 
-    Loading(Answers answers) {
+    public Loading(Answers answers) {
         this.answers = answers;
     }
 
     /** Moves the deliveries from the source consumer to the consumer with the given number in the given session. */
-    void load(
+    public void load(
             Connection connection, long request, int session, int number, int sourceNumber, LongArrayList deliveryIds) {
         ClientConsumer source = connection.consumers().find(sourceNumber);
         ClientConsumer loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);

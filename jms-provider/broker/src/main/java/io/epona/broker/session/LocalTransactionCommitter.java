@@ -15,7 +15,7 @@ import java.util.List;
  * Commits the local (non-XA) transactions of one session: its sends and acknowledgements are appended as one atomic
  * group. A commit is ordered with the session's sends, and blocks like them on a full destination. Event loop only.
  */
-final class LocalTransactionCommitter {
+public final class LocalTransactionCommitter {
     /** The session's unacknowledged deliveries, of which a transaction consumes some. */
     interface UnacknowledgedDeliveries {
         /** Whether any of the ranges belongs to a consumer of the queue. */
@@ -51,7 +51,7 @@ final class LocalTransactionCommitter {
      * @param sendCount the number of messages that the client sent in the transaction
      * @param ranges the deliveries that the transaction consumed
      */
-    void commit(long sequence, long sendCount, Collection<Range> ranges) {
+    public void commit(long sequence, long sendCount, Collection<Range> ranges) {
         Intake obstacle = held.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
         if (obstacle != null || !held.isEmpty()) {
             held.add(new HeldCommit(this, sequence, sendCount, List.copyOf(ranges)), obstacle);

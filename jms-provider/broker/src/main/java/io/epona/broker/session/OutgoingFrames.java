@@ -49,7 +49,7 @@ public final class OutgoingFrames {
     private final AcknowledgeConfirmedEncoder acknowledgeConfirmed = new AcknowledgeConfirmedEncoder();
 
     /** The fields of a {@code Welcome} frame. */
-    record WelcomeFields(
+    public record WelcomeFields(
             int protocolVersion,
             boolean isResumed,
             long brokerRunId,
@@ -57,7 +57,7 @@ public final class OutgoingFrames {
             int resumeGraceMs,
             boolean checksSends) {}
 
-    void welcome(Peer peer, WelcomeFields fields) {
+    public void welcome(Peer peer, WelcomeFields fields) {
         byte[] product = text("Epona");
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + WelcomeEncoder.BLOCK_LENGTH + WelcomeEncoder.productHeaderLength() + product.length);
@@ -74,7 +74,7 @@ public final class OutgoingFrames {
     }
 
     /** Sends the SCRAM challenge. */
-    void challenge(Peer peer, String serverFirst) {
+    public void challenge(Peer peer, String serverFirst) {
         byte[] text = serverFirst.getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + ChallengeEncoder.BLOCK_LENGTH + ChallengeEncoder.serverFirstHeaderLength() + text.length);
@@ -84,7 +84,7 @@ public final class OutgoingFrames {
     }
 
     /** Sends the SCRAM server signature, which authenticates the broker to the client. */
-    void authenticated(Peer peer, String serverFinal) {
+    public void authenticated(Peer peer, String serverFinal) {
         byte[] text = serverFinal.getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = peer.begin(HEADER
                 + AuthenticatedEncoder.BLOCK_LENGTH
@@ -97,7 +97,7 @@ public final class OutgoingFrames {
     }
 
     /** @param code null for a graceful close */
-    void disconnect(Peer peer, ErrorCode code, String reason) {
+    public void disconnect(Peer peer, ErrorCode code, String reason) {
         byte[] text = text(reason);
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + DisconnectEncoder.BLOCK_LENGTH + DisconnectEncoder.reasonHeaderLength() + text.length);
@@ -108,7 +108,7 @@ public final class OutgoingFrames {
         peer.end(HEADER + disconnect.encodedLength());
     }
 
-    void heartbeat(Peer peer) {
+    public void heartbeat(Peer peer) {
         heartbeat.wrapAndApplyHeader(peer.begin(HEADER), peer.offset(), header);
         peer.end(HEADER + heartbeat.encodedLength());
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.agent.RefusedException;

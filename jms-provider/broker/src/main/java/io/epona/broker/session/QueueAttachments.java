@@ -12,7 +12,7 @@ import java.util.List;
  * Records in the journal the durable queues from which one connection may have unacknowledged messages. After a crash
  * the broker reserves the messages of these queues until that connection resumes. Event loop only.
  */
-final class QueueAttachments {
+public final class QueueAttachments {
     private static final long NOWHERE = -1;
 
     private final ConnectionId id;
@@ -119,7 +119,7 @@ final class QueueAttachments {
      * only if the broker abandoned the connection: other consumers get its messages once that fact is durable. Must not
      * be called within a group of records.
      */
-    void recordDetachments() {
+    public void recordDetachments() {
         assert !effects.isGroupOpen();
         if (leftQueues.isEmpty()) {
             return;

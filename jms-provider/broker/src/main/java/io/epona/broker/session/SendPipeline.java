@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
  * commits of the session wait in {@link HeldWork}.
  */
-final class SendPipeline {
+public final class SendPipeline {
     private static final Logger LOGGER = LoggerFactory.getLogger(SendPipeline.class);
 
     private final int sessionNumber;
@@ -67,7 +67,7 @@ final class SendPipeline {
      *
      * @param sequence the producer's sequence; 0 if the client expects no confirmation
      */
-    void send(long sequence, boolean isTransacted, StoredMessage message) {
+    public void send(long sequence, boolean isTransacted, StoredMessage message) {
         if (!message.isIntact()) {
             rejectCorrupt(sequence, isTransacted, message);
             return;

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.Confirmations;
 import io.epona.broker.agent.CoreSettings;
@@ -29,7 +30,7 @@ public record Service(
         TransactionSpace space,
         Branches branches) {
     /** Returns the broker's wall-clock time, in milliseconds since the epoch. */
-    long nowMs() {
+    public long nowMs() {
         return branches.store().nowMs();
     }
 }

@@ -12,7 +12,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
 
 /** Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop only. */
-final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
+public final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
     /** The scratch list is shrunk after a range of more messages than this. */
     private static final int KEPT_CAPACITY = 64 * 1024;
 
@@ -39,7 +39,7 @@ final class SessionAcknowledger implements LocalTransactionCommitter.Unacknowled
      * Removes the acknowledged messages. An empty collection requests a confirmation once all earlier acknowledgements
      * are durable.
      */
-    void acknowledge(long sequence, Collection<Range> ranges) {
+    public void acknowledge(long sequence, Collection<Range> ranges) {
         boolean isAwaited = ranges.isEmpty();
         try (EffectTerms terms = effects.patient(!isAwaited)) {
             for (Range range : ranges) {

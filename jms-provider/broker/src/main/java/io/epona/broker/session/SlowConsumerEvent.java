@@ -15,7 +15,7 @@ import jdk.jfr.Timestamp;
 @Description(
         "A consumer has not acknowledged any of its messages for 30 seconds while others wait; emitted with each heartbeat")
 @StackTrace(false)
-final class SlowConsumerEvent extends Event {
+public final class SlowConsumerEvent extends Event {
     @Label("Destination")
     private String destination;
 
@@ -33,7 +33,7 @@ final class SlowConsumerEvent extends Event {
     private long lastAcknowledged;
 
     /** Emits an event for each slow consumer of the connection. */
-    static void tell(Connection connection, long nowMs) {
+    public static void tell(Connection connection, long nowMs) {
         for (ClientConsumer consumer : connection.consumers().all()) {
             SlowConsumerEvent event = new SlowConsumerEvent();
             if (event.shouldCommit() && consumer.isSlow(nowMs)) {

@@ -24,7 +24,7 @@ public final class TemporaryRequests {
         return destinations.temporaries();
     }
 
-    void create(Connection connection, String name, boolean isQueue) throws RefusedException {
+    public void create(Connection connection, String name, boolean isQueue) throws RefusedException {
         if (connection.temporaries().size() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new RefusedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
@@ -37,7 +37,7 @@ public final class TemporaryRequests {
         connection.temporaries().add(all().create(connection.sender(), name, isQueue));
     }
 
-    void delete(Connection connection, String name, boolean isQueue) throws RefusedException {
+    public void delete(Connection connection, String name, boolean isQueue) throws RefusedException {
         all().checkOwner(connection.sender(), name, isQueue);
         Temporary temporary = all().require(name, isQueue);
         if (temporary.hasConsumers()) {

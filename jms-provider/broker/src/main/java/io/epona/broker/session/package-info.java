@@ -1,7 +1,7 @@
 /**
  * The broker's side of JMS connections, sessions and consumers, and the requests of clients.
  *
- * <p>{@code PeerHandler}, {@code ClientRequests} and {@code BranchRequestDecoder} decode the wire protocol and pass
- * plain values to the session logic. To follow a send, start at {@code SendPipeline}.
+ * <p>Requests arrive as plain values, decoded by {@code io.epona.broker.inbound}. To follow a send, start at
+ * {@link io.epona.broker.session.SendPipeline}.
  */
 package io.epona.broker.session;

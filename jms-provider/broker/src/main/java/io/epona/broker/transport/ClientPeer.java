@@ -1,7 +1,7 @@
 package io.epona.broker.transport;
 
 import io.epona.broker.agent.Peer;
-import io.epona.broker.session.PeerHandler;
+import io.epona.broker.inbound.PeerHandler;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameBuffer;

@@ -1,7 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.agent.Peer;
-import io.epona.broker.session.PeerHandler;
+import io.epona.broker.inbound.PeerHandler;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.epona.broker.session;
+package io.epona.broker.access;
 
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.users.Users;
@@ -22,11 +22,11 @@ public final class Access {
         return users.hasRights();
     }
 
-    Users users() {
+    public Users users() {
         return users;
     }
 
-    FailureBrake brake() {
+    public FailureBrake brake() {
         return brake;
     }
 

@@ -1,4 +1,4 @@
-package io.epona.broker.session;
+package io.epona.broker.access;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class FailureBrake {
      *
      * @return the delay before the rejection, in milliseconds
      */
-    long onFailure(String address) {
+    public long onFailure(String address) {
         long nowMs = clock.time();
         Failures former = byAddress.remove(address);
         int count = former == null || nowMs - former.lastMs() > MEMORY_MS ? 1 : former.count() + 1;
@@ -39,7 +39,7 @@ public final class FailureBrake {
         return count == 1 ? 0 : FIRST_DELAY_MS << Math.min(MAX_DOUBLINGS, count - 2);
     }
 
-    void onSuccess(String address) {
+    public void onSuccess(String address) {
         byAddress.remove(address);
     }
 }

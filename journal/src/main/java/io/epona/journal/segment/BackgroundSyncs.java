@@ -1,4 +1,4 @@
-package io.epona.journal;
+package io.epona.journal.segment;
 
 import io.epona.journal.disk.Disk;
 import io.epona.journal.disk.DiskFile;
@@ -10,12 +10,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The fsyncs that the writer has delegated to the {@link SegmentPipeline} thread: finished segments, and the header of
+ * The fsyncs that the writer has delegated to the {@code SegmentPipeline} thread: finished segments, and the header of
  * the newest segment.
  *
  * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
  */
-final class BackgroundSyncs {
+public final class BackgroundSyncs {
     /** How many finished segments may await their fsync. More would delay the next fsync that a client waits for. */
     private static final int RETIRING_LIMIT = 2;
 
@@ -36,23 +36,23 @@ final class BackgroundSyncs {
 
     /** Receives the positions up to which a finished segment was synced. */
     @FunctionalInterface
-    interface SyncListener {
+    public interface SyncListener {
         void accept(long endPosition, long groupsPosition);
     }
 
     /** @param poll runs one step of the pipeline if it has no thread */
-    BackgroundSyncs(Disk disk, Scheduling scheduling, Runnable poll) {
+    public BackgroundSyncs(Disk disk, Scheduling scheduling, Runnable poll) {
         this.disk = disk;
         this.scheduling = scheduling;
         this.poll = poll;
     }
 
-    void addHeader(DiskFile file) {
+    public void addHeader(DiskFile file) {
         settling = new Settling(file, new CompletableFuture<>());
     }
 
     /** Blocks while too many segments await their fsync. Closes the file if the wait fails. */
-    void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
+    public void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         try {
             while (retiring.size() >= RETIRING_LIMIT) {
                 awaitOldest();
@@ -64,7 +64,7 @@ final class BackgroundSyncs {
         retiring.add(new Retired(file, endPosition, groupsPosition, new CompletableFuture<>()));
     }
 
-    void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
+    public void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
         Settling current = settling;
         if (current.done.isDone()) {
             return;
@@ -80,7 +80,7 @@ final class BackgroundSyncs {
         }
     }
 
-    void syncOldest(SyncListener onSynced) {
+    public void syncOldest(SyncListener onSynced) {
         Retired retired = retiring.peek();
         if (retired == null || retired.done.isDone()) {
             // The fsync has failed, and so has the journal: it is never retried.
@@ -99,17 +99,17 @@ final class BackgroundSyncs {
     }
 
     /** Fails all pending fsyncs, because the writer may be waiting for them. */
-    void failAll() {
+    public void failAll() {
         IOException ended = new IOException("pipeline has ended");
         retiring.forEach(retired -> retired.done.completeExceptionally(ended));
         settling.done.completeExceptionally(ended);
     }
 
-    boolean isPending() {
+    public boolean isPending() {
         return !retiring.isEmpty() || !settling.done.isDone();
     }
 
-    void awaitAll() throws IOException {
+    public void awaitAll() throws IOException {
         while (!retiring.isEmpty()) {
             awaitOldest();
         }

@@ -1,7 +1,10 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
 import io.epona.broker.agent.KnownValue;
 import io.epona.broker.agent.ViolationException;
+import io.epona.broker.session.BranchRequests;
+import io.epona.broker.session.ClientSession;
+import io.epona.broker.session.Connection;
 import io.epona.broker.transaction.Branches;
 import io.epona.broker.transaction.Range;
 import io.epona.protocol.BranchXid;

@@ -1,5 +1,6 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.BrokerLoop;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
@@ -7,6 +8,12 @@ import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
 import io.epona.broker.delivery.Deliveries;
 import io.epona.broker.destination.Destinations;
+import io.epona.broker.session.Connection;
+import io.epona.broker.session.Connections;
+import io.epona.broker.session.Containment;
+import io.epona.broker.session.OutgoingFrames;
+import io.epona.broker.session.Service;
+import io.epona.broker.session.SlowConsumerEvent;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.users.Audit;

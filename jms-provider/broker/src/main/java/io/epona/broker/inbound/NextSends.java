@@ -1,4 +1,4 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
 import io.epona.broker.destination.Targets;
 import io.epona.protocol.Protocol;

@@ -1,7 +1,9 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.agent.Peer;
+import io.epona.broker.session.Connections;
+import io.epona.broker.session.Service;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.Outlook;
 import java.security.SecureRandom;

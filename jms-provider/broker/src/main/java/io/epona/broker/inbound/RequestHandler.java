@@ -1,5 +1,6 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
+import io.epona.broker.session.Connection;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 

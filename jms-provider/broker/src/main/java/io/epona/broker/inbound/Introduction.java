@@ -1,7 +1,9 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
+import io.epona.broker.access.Access;
 import io.epona.broker.agent.Peer;
 import io.epona.broker.agent.ViolationException;
+import io.epona.broker.session.OutgoingFrames;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;

@@ -1,9 +1,18 @@
-package io.epona.broker.session;
+package io.epona.broker.inbound;
 
 import io.epona.broker.agent.RefusedException;
 import io.epona.broker.agent.ViolationException;
 import io.epona.broker.queue.Prefetch;
 import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.session.Answers;
+import io.epona.broker.session.BrowseRequest;
+import io.epona.broker.session.Browsing;
+import io.epona.broker.session.ClientConsumer;
+import io.epona.broker.session.ClientSession;
+import io.epona.broker.session.Connection;
+import io.epona.broker.session.ConsumerRequests;
+import io.epona.broker.session.Loading;
+import io.epona.broker.session.TemporaryRequests;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.transaction.Range;
 import io.epona.protocol.ErrorCode;
