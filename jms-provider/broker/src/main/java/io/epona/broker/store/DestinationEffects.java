@@ -16,14 +16,14 @@ import org.agrona.MutableDirectBuffer;
 final class DestinationEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
-    private final EffectWriter effects;
+    private final VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final DestinationCreatedEncoder destinationCreated = new DestinationCreatedEncoder();
     private final SubscriptionCreatedEncoder subscriptionCreated = new SubscriptionCreatedEncoder();
     private final SubscriptionDeletedEncoder subscriptionDeleted = new SubscriptionDeletedEncoder();
 
-    DestinationEffects(EffectWriter effects) {
-        this.effects = effects;
+    DestinationEffects(VersionedSink sink) {
+        this.sink = sink;
     }
 
     void created(int destination, boolean isQueue, String name) {
@@ -32,9 +32,9 @@ final class DestinationEffects {
                 + DestinationCreatedEncoder.BLOCK_LENGTH
                 + DestinationCreatedEncoder.nameHeaderLength()
                 + encodedName.length;
-        MutableDirectBuffer buffer = effects.claim(DestinationCreatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(DestinationCreatedEncoder.TEMPLATE_ID, length);
         destinationCreated
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .destination(destination)
                 .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
                 .putName(encodedName, 0, encodedName.length);
@@ -42,9 +42,9 @@ final class DestinationEffects {
 
     void deleted(int destination) {
         MutableDirectBuffer buffer =
-                effects.claim(DestinationDeletedEncoder.TEMPLATE_ID, HEADER + DestinationDeletedEncoder.BLOCK_LENGTH);
+                sink.claim(DestinationDeletedEncoder.TEMPLATE_ID, HEADER + DestinationDeletedEncoder.BLOCK_LENGTH);
         new DestinationDeletedEncoder()
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .destination(destination);
     }
 
@@ -60,9 +60,9 @@ final class DestinationEffects {
                 + encodedName.length
                 + SubscriptionCreatedEncoder.selectorHeaderLength()
                 + encodedSelector.length;
-        MutableDirectBuffer buffer = effects.claim(SubscriptionCreatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(SubscriptionCreatedEncoder.TEMPLATE_ID, length);
         subscriptionCreated
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(fields.queue())
                 .topic(fields.topic())
                 .shared((short) (fields.isShared() ? 1 : 0))
@@ -74,16 +74,16 @@ final class DestinationEffects {
 
     void subscriptionDeleted(int queue) {
         MutableDirectBuffer buffer =
-                effects.claim(SubscriptionDeletedEncoder.TEMPLATE_ID, HEADER + SubscriptionDeletedEncoder.BLOCK_LENGTH);
+                sink.claim(SubscriptionDeletedEncoder.TEMPLATE_ID, HEADER + SubscriptionDeletedEncoder.BLOCK_LENGTH);
         subscriptionDeleted
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue);
     }
 
     void propertiesSet(int destination, Map<String, String> values) {
         PropertiesSetEncoder.PropertiesEncoder group = new PropertiesSetEncoder()
                 .wrapAndApplyHeader(
-                        effects.claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)), effects.claimOffset(), header)
+                        sink.claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)), sink.claimOffset(), header)
                 .destination(destination)
                 .propertiesCount(values.size());
         values.forEach((key, value) -> group.next().key(key).value(value));

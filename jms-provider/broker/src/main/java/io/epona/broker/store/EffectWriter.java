@@ -23,12 +23,12 @@ public final class EffectWriter {
     private static final int MAX_NUMBERS = 4096;
 
     private final EffectsFormat format;
-    private VersionedSink sink;
+    private final VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final MessageEffects messages = new MessageEffects(this);
-    private final QueueEffects queues = new QueueEffects(this);
-    private final ProducerEffects producers = new ProducerEffects(this);
-    private final DestinationEffects destinations = new DestinationEffects(this);
+    private final MessageEffects messages;
+    private final QueueEffects queues;
+    private final ProducerEffects producers;
+    private final DestinationEffects destinations;
     private final PackedEntries packed = new PackedEntries();
     private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
 
@@ -52,6 +52,11 @@ public final class EffectWriter {
     public EffectWriter(Durability usualLevel, EffectsFormat format) {
         this.usualLevel = usualLevel;
         this.format = format;
+        sink = new VersionedSink(format::active);
+        messages = new MessageEffects(sink);
+        queues = new QueueEffects(sink);
+        producers = new ProducerEffects(sink);
+        destinations = new DestinationEffects(sink);
         terms = new EffectTerms(this, null, usualLevel);
     }
 
@@ -114,12 +119,12 @@ public final class EffectWriter {
 
     /** Directs effects to the journal. Called once, after recovery. */
     public void open(Journal openedJournal) {
-        sink = new VersionedSink(new JournalSink(openedJournal), format);
+        sink.open(new JournalSink(openedJournal));
     }
 
     /** Directs effects to a checkpoint. */
     public void open(CheckpointSink checkpoint) {
-        sink = new VersionedSink(checkpoint, format);
+        sink.open(checkpoint);
     }
 
     /** The producer of a message and its sequence number, 0 for none. */

@@ -1,11 +1,7 @@
 package io.epona.broker.store;
 
-import io.epona.broker.effects.BatchLinkedEncoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
-import io.epona.broker.effects.HistoryCommittedEncoder;
-import io.epona.broker.effects.HistoryDeletedEncoder;
-import io.epona.broker.effects.HistoryRescheduledEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.protocol.Durability;
@@ -43,18 +39,6 @@ public final class EffectsFormat implements Recorded {
     /** The version that records are written in. */
     public int active() {
         return active;
-    }
-
-    /** The version that introduced an effect type; a test compares this with the schema. */
-    static int sinceVersion(int type) {
-        return switch (type) {
-            case FormatActivatedEncoder.TEMPLATE_ID, LogStart.TYPE -> 7;
-            case BatchLinkedEncoder.TEMPLATE_ID -> 8;
-            case HistoryRescheduledEncoder.TEMPLATE_ID,
-                    HistoryDeletedEncoder.TEMPLATE_ID,
-                    HistoryCommittedEncoder.TEMPLATE_ID -> HistoryEffects.VERSION;
-            default -> BASELINE;
-        };
     }
 
     /**

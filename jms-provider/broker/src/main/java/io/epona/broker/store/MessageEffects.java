@@ -13,13 +13,13 @@ import org.agrona.MutableDirectBuffer;
 final class MessageEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
-    private final EffectWriter effects;
+    private final VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MessageAddedEncoder messageAdded = new MessageAddedEncoder();
     private final MessageRelocatedEncoder messageRelocated = new MessageRelocatedEncoder();
 
-    MessageEffects(EffectWriter effects) {
-        this.effects = effects;
+    MessageEffects(VersionedSink sink) {
+        this.sink = sink;
     }
 
     void added(long number, Origin origin, IntArrayList targets, boolean isSpilled, StoredMessage message) {
@@ -30,9 +30,9 @@ final class MessageEffects {
                 + targetsLength
                 + MessageAddedEncoder.messageHeaderLength()
                 + message.length();
-        MutableDirectBuffer buffer = effects.claim(MessageAddedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(MessageAddedEncoder.TEMPLATE_ID, length);
         messageAdded
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .number(number)
                 .producerId(origin.producerId())
                 .sequence(origin.sequence())
@@ -59,9 +59,9 @@ final class MessageEffects {
                 + targetsLength
                 + MessageRelocatedEncoder.messageHeaderLength()
                 + message.length();
-        MutableDirectBuffer buffer = effects.claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
         messageRelocated
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .number(number)
                 .spilled((short) (isSpilled ? 1 : 0))
                 .checksum(message.checksumToKeep());

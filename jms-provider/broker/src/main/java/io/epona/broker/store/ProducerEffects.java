@@ -12,40 +12,40 @@ import org.agrona.MutableDirectBuffer;
 final class ProducerEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
-    private final EffectWriter effects;
+    private final VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ProducerAdvancedEncoder producerAdvanced = new ProducerAdvancedEncoder();
     private final TransactionCommittedEncoder transactionCommitted = new TransactionCommittedEncoder();
     private final SequenceRejectedEncoder sequenceRejected = new SequenceRejectedEncoder();
     private final ProducerForgottenEncoder producerForgotten = new ProducerForgottenEncoder();
 
-    ProducerEffects(EffectWriter effects) {
-        this.effects = effects;
+    ProducerEffects(VersionedSink sink) {
+        this.sink = sink;
     }
 
     void advanced(long producerId, long sequence) {
         MutableDirectBuffer buffer =
-                effects.claim(ProducerAdvancedEncoder.TEMPLATE_ID, HEADER + ProducerAdvancedEncoder.BLOCK_LENGTH);
+                sink.claim(ProducerAdvancedEncoder.TEMPLATE_ID, HEADER + ProducerAdvancedEncoder.BLOCK_LENGTH);
         producerAdvanced
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .producerId(producerId)
                 .sequence(sequence);
     }
 
     void transactionCommitted(long producerId, long sequence) {
         MutableDirectBuffer buffer =
-                effects.claim(TransactionCommittedEncoder.TEMPLATE_ID, HEADER + TransactionCommittedEncoder.BLOCK_LENGTH);
+                sink.claim(TransactionCommittedEncoder.TEMPLATE_ID, HEADER + TransactionCommittedEncoder.BLOCK_LENGTH);
         transactionCommitted
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .producerId(producerId)
                 .sequence(sequence);
     }
 
     void sequenceRejected(long producerId, long sequence, ErrorCode code) {
         MutableDirectBuffer buffer =
-                effects.claim(SequenceRejectedEncoder.TEMPLATE_ID, HEADER + SequenceRejectedEncoder.BLOCK_LENGTH);
+                sink.claim(SequenceRejectedEncoder.TEMPLATE_ID, HEADER + SequenceRejectedEncoder.BLOCK_LENGTH);
         sequenceRejected
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .producerId(producerId)
                 .sequence(sequence)
                 .code(code.number());
@@ -53,7 +53,7 @@ final class ProducerEffects {
 
     void forgotten(long producerId) {
         MutableDirectBuffer buffer =
-                effects.claim(ProducerForgottenEncoder.TEMPLATE_ID, HEADER + ProducerForgottenEncoder.BLOCK_LENGTH);
-        producerForgotten.wrapAndApplyHeader(buffer, effects.claimOffset(), header).producerId(producerId);
+                sink.claim(ProducerForgottenEncoder.TEMPLATE_ID, HEADER + ProducerForgottenEncoder.BLOCK_LENGTH);
+        producerForgotten.wrapAndApplyHeader(buffer, sink.claimOffset(), header).producerId(producerId);
     }
 }

@@ -12,15 +12,15 @@ import org.agrona.MutableDirectBuffer;
 final class QueueEffects {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
-    private final EffectWriter effects;
+    private final VersionedSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MessagesRemovedEncoder messagesRemoved = new MessagesRemovedEncoder();
     private final MessagesIndexedEncoder messagesIndexed = new MessagesIndexedEncoder();
     private final ConsumersAttachedEncoder consumersAttached = new ConsumersAttachedEncoder();
     private final ConsumersDetachedEncoder consumersDetached = new ConsumersDetachedEncoder();
 
-    QueueEffects(EffectWriter effects) {
-        this.effects = effects;
+    QueueEffects(VersionedSink sink) {
+        this.sink = sink;
     }
 
     void messagesRemoved(int queue, LongArrayList numbers, int start, int count) {
@@ -28,9 +28,9 @@ final class QueueEffects {
                 + MessagesRemovedEncoder.BLOCK_LENGTH
                 + MessagesRemovedEncoder.NumbersEncoder.HEADER_SIZE
                 + count * MessagesRemovedEncoder.NumbersEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = effects.claim(MessagesRemovedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(MessagesRemovedEncoder.TEMPLATE_ID, length);
         messagesRemoved
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue);
         MessagesRemovedEncoder.NumbersEncoder group = messagesRemoved.numbersCount(count);
         for (int i = start; i < start + count; i++) {
@@ -43,9 +43,9 @@ final class QueueEffects {
                 + MessagesIndexedEncoder.BLOCK_LENGTH
                 + MessagesIndexedEncoder.entriesHeaderLength()
                 + packed.length();
-        MutableDirectBuffer buffer = effects.claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
         messagesIndexed
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue)
                 .priority((short) priority)
                 .count(packed.count())
@@ -54,9 +54,9 @@ final class QueueEffects {
 
     void consumersAttached(ConnectionId connection, int queue) {
         MutableDirectBuffer buffer =
-                effects.claim(ConsumersAttachedEncoder.TEMPLATE_ID, HEADER + ConsumersAttachedEncoder.BLOCK_LENGTH);
+                sink.claim(ConsumersAttachedEncoder.TEMPLATE_ID, HEADER + ConsumersAttachedEncoder.BLOCK_LENGTH);
         consumersAttached
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .connectionIdHigh(connection.high())
                 .connectionIdLow(connection.low())
                 .queue(queue);
@@ -64,9 +64,9 @@ final class QueueEffects {
 
     void consumersDetached(ConnectionId connection, int queue) {
         MutableDirectBuffer buffer =
-                effects.claim(ConsumersDetachedEncoder.TEMPLATE_ID, HEADER + ConsumersDetachedEncoder.BLOCK_LENGTH);
+                sink.claim(ConsumersDetachedEncoder.TEMPLATE_ID, HEADER + ConsumersDetachedEncoder.BLOCK_LENGTH);
         consumersDetached
-                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .connectionIdHigh(connection.high())
                 .connectionIdLow(connection.low())
                 .queue(queue);

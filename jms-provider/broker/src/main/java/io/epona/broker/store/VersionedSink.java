@@ -1,27 +1,50 @@
 package io.epona.broker.store;
 
+import io.epona.broker.effects.BatchLinkedEncoder;
+import io.epona.broker.effects.FormatActivatedEncoder;
+import io.epona.broker.effects.HistoryCommittedEncoder;
+import io.epona.broker.effects.HistoryDeletedEncoder;
+import io.epona.broker.effects.HistoryRescheduledEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import java.util.function.IntSupplier;
 import org.agrona.MutableDirectBuffer;
 
 /** Marks each effect with the {@linkplain EffectsFormat active version}, and rejects effect types of a later one. */
 final class VersionedSink {
-    private final EffectSink sink;
-    private final EffectsFormat format;
+    private final IntSupplier activeVersion;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private EffectSink sink;
     private MutableDirectBuffer claimed;
 
-    VersionedSink(EffectSink sink, EffectsFormat format) {
-        this.sink = sink;
-        this.format = format;
+    VersionedSink(IntSupplier activeVersion) {
+        this.activeVersion = activeVersion;
+    }
+
+    /** Sets the destination of effects. Must precede the first claim. */
+    void open(EffectSink destination) {
+        sink = destination;
+    }
+
+    /** The version that introduced an effect type; a test compares this with the schema. */
+    static int sinceVersion(int type) {
+        return switch (type) {
+            case FormatActivatedEncoder.TEMPLATE_ID, LogStart.TYPE -> 7;
+            case BatchLinkedEncoder.TEMPLATE_ID -> 8;
+            case HistoryRescheduledEncoder.TEMPLATE_ID,
+                    HistoryDeletedEncoder.TEMPLATE_ID,
+                    HistoryCommittedEncoder.TEMPLATE_ID -> HistoryEffects.VERSION;
+            default -> EffectsFormat.BASELINE;
+        };
     }
 
     /** @throws IllegalStateException if the active version lacks the type: an older node would stop on reading it */
     MutableDirectBuffer claim(int type, int length) {
-        if (!format.allows(EffectsFormat.sinceVersion(type))) {
+        int active = activeVersion.getAsInt();
+        if (sinceVersion(type) > active) {
             throw new IllegalStateException("effect is newer than the active format: recordType=" + type
-                    + " sinceVersion=" + EffectsFormat.sinceVersion(type) + " activeVersion=" + format.active());
+                    + " sinceVersion=" + sinceVersion(type) + " activeVersion=" + active);
         }
-        claimed = sink.claim(type, format.active(), length);
+        claimed = sink.claim(type, active, length);
         return claimed;
     }
 
@@ -30,9 +53,10 @@ final class VersionedSink {
     }
 
     long commit(boolean endsGroup) {
-        if (format.active() != EffectsFormat.SUPPORTED) {
+        int active = activeVersion.getAsInt();
+        if (active != EffectsFormat.SUPPORTED) {
             // The generated encoders always write the version of the schema.
-            header.wrap(claimed, sink.claimOffset()).version(format.active());
+            header.wrap(claimed, sink.claimOffset()).version(active);
         }
         return sink.commit(endsGroup);
     }

@@ -62,8 +62,8 @@ class EffectsSchemaTest {
                 int type = Integer.parseInt(part.element().getAttribute("id"));
                 assertEquals(
                         part.sinceVersion(),
-                        EffectsFormat.sinceVersion(type),
-                        "EffectsFormat.sinceVersion of " + part.line());
+                        VersionedSink.sinceVersion(type),
+                        "VersionedSink.sinceVersion of " + part.line());
             }
         }
     }
