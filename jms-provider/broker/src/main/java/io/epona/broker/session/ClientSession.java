@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  * <p>Sends go through {@link SendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
  * through {@link SessionAcknowledger}. {@link SessionConfirmer} reports their outcomes to the client.
  */
-final class ClientSession implements BranchMember {
-    private final Connection connection;
+public final class ClientSession implements BranchMember {
+    private final Sender sender;
     private final int number;
     private final long producerId;
     private final EffectWriter effects;
@@ -44,7 +44,7 @@ final class ClientSession implements BranchMember {
     private int answeredGeneration = -1;
 
     ClientSession(Service service, Connection connection, int number, long producerId) {
-        this.connection = connection;
+        this.sender = connection.sender();
         this.number = number;
         this.producerId = producerId;
         this.effects = service.state().effects();
@@ -54,11 +54,13 @@ final class ClientSession implements BranchMember {
         this.transaction = new Transaction(service.space());
         this.credit = new ProducerCredit(service, number, connection::tell);
         this.held = new HeldWork(service.loop());
-        this.confirmer = new SessionConfirmer(service, connection, number, producerId, credit);
-        // These read the fields above from the session, so they come last.
-        this.acknowledger = new SessionAcknowledger(service, connection, this);
-        this.sendPipeline = new SendPipeline(service, connection, this, credit);
-        this.committer = new LocalTransactionCommitter(service, this);
+        this.confirmer =
+                new SessionConfirmer(service, connection.socket(), connection.population(), number, producerId, credit);
+        this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
+        SessionProducer producer = new SessionProducer(number, producerId, sender, transaction, credit, held, confirmer);
+        SendAdmission admission = new SendAdmission(service.throttle(), acknowledger::hasUnacknowledged);
+        this.sendPipeline = new SendPipeline(service, producer, connection.permissions(), admission);
+        this.committer = new LocalTransactionCommitter(service, producer, acknowledger);
     }
 
     int number() {
@@ -70,20 +72,16 @@ final class ClientSession implements BranchMember {
         return producerId;
     }
 
-    SendPipeline sendPipeline() {
+    public SendPipeline sendPipeline() {
         return sendPipeline;
     }
 
-    LocalTransactionCommitter committer() {
+    public LocalTransactionCommitter committer() {
         return committer;
     }
 
-    SessionAcknowledger acknowledger() {
+    public SessionAcknowledger acknowledger() {
         return acknowledger;
-    }
-
-    SessionConfirmer confirmer() {
-        return confirmer;
     }
 
     HeldWork held() {
@@ -92,7 +90,7 @@ final class ClientSession implements BranchMember {
 
     @Override
     public Sender sender() {
-        return connection.sender();
+        return sender;
     }
 
     @Override
@@ -115,7 +113,7 @@ final class ClientSession implements BranchMember {
         return generation;
     }
 
-    Int2ObjectHashMap<ClientConsumer> consumers() {
+    public Int2ObjectHashMap<ClientConsumer> consumers() {
         return consumers;
     }
 
@@ -162,7 +160,7 @@ final class ClientSession implements BranchMember {
      *
      * @param delivered for each consumer, the last delivery that reached the application
      */
-    void recover(Iterable<Range> delivered) {
+    public void recover(Iterable<Range> delivered) {
         transaction.clear();
         acknowledger.recover(delivered);
     }

@@ -31,6 +31,7 @@ public final class Connection {
     private final Population population;
     private final Permissions permissions;
     private final Sender sender;
+    private final CurrentSocket socket = new CurrentSocket();
     private final Int2ObjectHashMap<ClientSession> sessions = new Int2ObjectHashMap<>();
     private final QueueAttachments attachments;
     private final ConnectionConsumers consumers;
@@ -39,7 +40,6 @@ public final class Connection {
     private final int number;
     private final long sinceMs;
     private int generation;
-    private Peer peer;
     private Caller caller = Caller.NONE;
 
     /** @param number higher than that of every earlier connection */
@@ -101,11 +101,11 @@ public final class Connection {
         return sessions.values();
     }
 
-    ConnectionConsumers consumers() {
+    public ConnectionConsumers consumers() {
         return consumers;
     }
 
-    QueueAttachments attachments() {
+    public QueueAttachments attachments() {
         return attachments;
     }
 
@@ -152,18 +152,22 @@ public final class Connection {
     }
 
     /** Returns the name used in log lines. */
-    String name() {
+    public String name() {
         return sender.name();
     }
 
     /** Returns the client's socket; null while detached. */
     public Peer peer() {
-        return peer;
+        return socket.peer();
+    }
+
+    CurrentSocket socket() {
+        return socket;
     }
 
     /** Returns when data was last read from the client, by {@link System#nanoTime}; 0 while detached. */
     long lastReadNs() {
-        return peer == null ? 0 : peer.lastReadNs();
+        return socket.lastReadNs();
     }
 
     /**
@@ -175,20 +179,18 @@ public final class Connection {
     }
 
     void attach(Peer newPeer, String newName) {
-        peer = newPeer;
+        socket.attach(newPeer);
         caller = Caller.of(newPeer, newName);
         generation++;
     }
 
     void detach() {
-        peer = null;
+        socket.detach();
     }
 
     /** Writes to the client's socket; does nothing while detached. */
     public void tell(Consumer<Peer> words) {
-        if (peer != null) {
-            words.accept(peer);
-        }
+        socket.write(words);
     }
 
     /** Returns null if there is no such session. */
@@ -196,7 +198,7 @@ public final class Connection {
         return sessions.get(number);
     }
 
-    ClientSession session(int number) {
+    public ClientSession session(int number) {
         ClientSession session = sessions.get(number);
         if (session == null) {
             throw new ViolationException(ErrorCode.PROTOCOL_VIOLATION, "no such session: session=" + number);
@@ -205,7 +207,7 @@ public final class Connection {
     }
 
     /** @param patienceMs the send timeout, see {@link HeldWork#begin} */
-    void openSession(long request, int number, long producerId, long patienceMs) throws RefusedException {
+    public void openSession(long request, int number, long producerId, long patienceMs) throws RefusedException {
         ClientSession session = sessions.get(number);
         if (session == null) {
             if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
@@ -222,11 +224,11 @@ public final class Connection {
         session.open(request, generation, patienceMs);
     }
 
-    void closeSession(long request, int number) {
+    public void closeSession(long request, int number) {
         ClientSession session = session(number);
         endSession(session, Returns.Reason.UNSEEN);
         session.forgetProducer();
-        session.afterDurable(socket -> frames.done(socket, request));
+        session.afterDurable(peer -> frames.done(peer, request));
     }
 
     private void endSession(ClientSession session, Returns.Reason reason) {
@@ -243,7 +245,7 @@ public final class Connection {
      * Completes a resume. Closes the sessions and consumers that the client has not reopened, and ends its message
      * reservations from before a broker restart.
      */
-    void finishResume() {
+    public void finishResume() {
         consumers.finishResume();
         for (ClientSession session : sessions.values().toArray(new ClientSession[0])) {
             if (session.generation() != generation) {
@@ -260,7 +262,7 @@ public final class Connection {
      *     are retained
      */
     void end(boolean isOrderly) {
-        peer = null;
+        socket.detach();
         attachments.onConnectionClosing(isOrderly);
         for (ClientSession session : sessions.values().toArray(new ClientSession[0])) {
             endSession(session, isOrderly ? Returns.Reason.UNSEEN : Returns.Reason.LOST);

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.agent.Throttle;
 import io.epona.broker.destination.Intake;
+import io.epona.broker.destination.Sender;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.transaction.Range;
@@ -14,21 +15,32 @@ import java.util.List;
  * Commits the local (non-XA) transactions of one session: its sends and acknowledgements are appended as one atomic
  * group. A commit is ordered with the session's sends, and blocks like them on a full destination. Event loop only.
  */
-final class LocalTransactionCommitter {
-    private final ClientSession session;
+public final class LocalTransactionCommitter {
+    /** The session's unacknowledged deliveries, of which a transaction consumes some. */
+    interface UnacknowledgedDeliveries {
+        /** Whether any of the ranges belongs to a consumer of the queue. */
+        boolean isConsuming(MessageQueue queue, Collection<Range> ranges);
+
+        /** Removes the messages as part of the open group of effects, which the commit record ends. */
+        void removeInTransaction(Range range);
+    }
+
+    private final long producerId;
+    private final Sender sender;
     private final Transaction transaction;
     private final HeldWork held;
-    private final SessionAcknowledger acknowledger;
+    private final UnacknowledgedDeliveries deliveries;
     private final SessionConfirmer confirmer;
     private final EffectWriter effects;
     private final Throttle throttle;
 
-    LocalTransactionCommitter(Service service, ClientSession session) {
-        this.session = session;
-        this.transaction = session.transaction();
-        this.held = session.held();
-        this.acknowledger = session.acknowledger();
-        this.confirmer = session.confirmer();
+    LocalTransactionCommitter(Service service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
+        this.producerId = producer.id();
+        this.sender = producer.sender();
+        this.transaction = producer.transaction();
+        this.held = producer.blocked();
+        this.deliveries = deliveries;
+        this.confirmer = producer.confirmer();
         this.effects = service.state().effects();
         this.throttle = service.throttle();
     }
@@ -39,7 +51,7 @@ final class LocalTransactionCommitter {
      * @param sendCount the number of messages that the client sent in the transaction
      * @param ranges the deliveries that the transaction consumed
      */
-    void commit(long sequence, long sendCount, Collection<Range> ranges) {
+    public void commit(long sequence, long sendCount, Collection<Range> ranges) {
         Intake obstacle = held.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
         if (obstacle != null || !held.isEmpty()) {
             held.add(new HeldCommit(this, sequence, sendCount, List.copyOf(ranges)), obstacle);
@@ -63,7 +75,7 @@ final class LocalTransactionCommitter {
             confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
         } else {
             Intake obstacle = transaction.isRestricted()
-                    ? Intake.closedOf(transaction.targets(), queue -> isConsuming(queue, ranges))
+                    ? Intake.closedOf(transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
                     : null;
             if (obstacle != null && !obstacle.isRefusing()) {
                 return obstacle;
@@ -77,21 +89,15 @@ final class LocalTransactionCommitter {
         return null;
     }
 
-    private boolean isConsuming(MessageQueue queue, Collection<Range> ranges) {
-        return ranges.stream()
-                .map(range -> session.consumers().get(range.consumer()))
-                .anyMatch(consumer -> consumer != null && consumer.queue() == queue);
-    }
-
     private void apply(long sequence, Iterable<Range> ranges) {
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
-        transaction.publish(session.sender());
+        transaction.publish(sender);
         for (Range range : ranges) {
-            acknowledger.remove(range, false);
+            deliveries.removeInTransaction(range);
         }
         if (effects.lastPosition() != before) {
-            effects.transactionCommitted(session.producerId(), sequence);
+            effects.transactionCommitted(producerId, sequence);
         }
         confirmer.advance(sequence, before);
         confirmer.confirm(effects.confirmablePosition(), sequence, 0);
