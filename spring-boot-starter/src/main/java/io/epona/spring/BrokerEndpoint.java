@@ -1,8 +1,11 @@
 package io.epona.spring;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +17,7 @@ import javax.net.ssl.SSLContext;
 final class BrokerEndpoint {
     private static final Pattern PREFETCH = Pattern.compile("[?&]prefetchMessages=");
 
+    private final EponaRuntime runtime = new EponaRuntime();
     private final String url;
     private final String user;
     private final String password;
@@ -48,6 +52,15 @@ final class BrokerEndpoint {
         return url.split("\\?", 2)[0];
     }
 
+    int connectTimeoutMs() {
+        return EponaUri.parse(url).option(UriOption.CONNECT_TIMEOUT_MS);
+    }
+
+    /** Closes the connections of all factories, which reject new ones from then on. */
+    void closeConnections() throws JMSException {
+        runtime.close();
+    }
+
     /**
      * Applies to the connections that any of the factories creates from now on.
      *
@@ -73,13 +86,13 @@ final class BrokerEndpoint {
     }
 
     private EponaConnectionFactory factory(String factoryUrl) {
-        EponaConnectionFactory factory = new EponaConnectionFactory(factoryUrl, user, password);
+        EponaConnectionFactory factory = new EponaConnectionFactory(factoryUrl, user, password).with(runtime);
         followSslContext(factory::setSslContext);
         return factory;
     }
 
     EponaXAConnectionFactory xaFactory() {
-        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(url, user, password);
+        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(url, user, password).with(runtime);
         followSslContext(factory::setSslContext);
         return factory;
     }

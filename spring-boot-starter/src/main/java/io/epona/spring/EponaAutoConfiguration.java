@@ -93,4 +93,10 @@ public final class EponaAutoConfiguration {
         monitor.checkAtStartup(properties.failFast());
         return monitor;
     }
+
+    @Bean
+    @Lazy(false)
+    ShutdownWatchdog eponaShutdownWatchdog(ApplicationContext context, BrokerEndpoint endpoint) {
+        return new ShutdownWatchdog(context, endpoint);
+    }
 }

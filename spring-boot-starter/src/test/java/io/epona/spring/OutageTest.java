@@ -11,8 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.testing.Ports;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +95,37 @@ class OutageTest {
 
     private static boolean hasConnectError(ConfigurableApplicationContext context) {
         return String.valueOf(health(context, "details['error']")).startsWith("EPONA-1013");
+    }
+
+    /** Released only when the shutdown has outlasted the watchdog's first period. */
+    static final class Lingering {
+        private final CountDownLatch entered = new CountDownLatch(1);
+        private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+        @JmsListener(destination = "requests")
+        @SendTo("responses")
+        String echo(String text) {
+            entered.countDown();
+            released.join();
+            return text;
+        }
+    }
+
+    @Test
+    void shouldLetASlowListenerCommitDuringShutdownWhileTheBrokerIsUp() throws Exception {
+        startBroker();
+        JmsTemplate outside = new JmsTemplate(new EponaConnectionFactory(broker.uri()));
+        outside.setReceiveTimeout(TIMEOUT.toMillis());
+        try (var context = TestApplication.with(url + "?connectTimeoutMs=1500")
+                .and(Lingering.class)
+                .start()) {
+            Lingering listener = context.getBean(Lingering.class);
+            outside.convertAndSend("requests", "hello");
+            assertTrue(listener.entered.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            listener.released.completeOnTimeout(null, 2_500, TimeUnit.MILLISECONDS);
+        }
+
+        assertEquals("hello", outside.receiveAndConvert("responses"));
     }
 
     /** Without these timeouts, any wait for the broker would hang. */

@@ -74,6 +74,11 @@ class SecurityTest {
         broker.close();
     }
 
+    /** A JVM's first handshake can exceed the default timeout on a busy machine, and the broker would count as unreachable. */
+    private static String tlsUrl() {
+        return broker.tlsUri().orElseThrow() + "?connectTimeoutMs=" + TestApplication.TIMEOUT.toMillis();
+    }
+
     private static TestApplication withBundle(String url) {
         return TestApplication.with(LOGIN)
                 .and(
@@ -87,9 +92,8 @@ class SecurityTest {
 
     @Test
     void shouldConnectWithTheBundleAndFollowItsReload() {
-        try (var context = withBundle(broker.tlsUri().orElseThrow())
-                .and("spring.jms.cache.enabled=false")
-                .start()) {
+        try (var context =
+                withBundle(tlsUrl()).and("spring.jms.cache.enabled=false").start()) {
             assertRoundTrip(context);
             assertEquals("UP", health(context, "status.code"));
             SSLContext before = context.getBean(EponaConnectionFactory.class).getSslContext();
@@ -121,9 +125,7 @@ class SecurityTest {
 
     @Test
     void shouldFailStartupForAnUntrustedBroker() {
-        String report = TestApplication.with(LOGIN)
-                .and("epona.url=" + broker.tlsUri().orElseThrow())
-                .failureReport();
+        String report = TestApplication.with(LOGIN).and("epona.url=" + tlsUrl()).failureReport();
 
         assertTrue(report.contains("EPONA-1016") && report.contains("epona.ssl.bundle"), report);
     }

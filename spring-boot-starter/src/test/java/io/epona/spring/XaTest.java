@@ -2,8 +2,13 @@ package io.epona.spring;
 
 import static io.epona.spring.TestApplication.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.testing.Ports;
 import jakarta.jms.ConnectionFactory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.JmsHeaders;
@@ -72,6 +78,26 @@ class XaTest {
             assertEquals("committed redelivered=true", nonXa.receiveAndConvert("out"));
             assertEquals("UP", health(context, "status.code"));
         }
+    }
+
+    /** An idle JTA listener is always in a branch, and without these timeouts it would wait for the broker forever. */
+    @Test
+    void shouldShutDownWhileTheBrokerIsDown() throws BrokerStartException {
+        ConfigurableApplicationContext context;
+        try (EponaBroker broker =
+                EponaBroker.builder().inMemory().port(Ports.next()).start()) {
+            context = withNarayana()
+                    .and("epona.url=" + broker.uri() + "?connectTimeoutMs=1000&requestTimeoutMs=0&resumeTimeoutMs=0")
+                    .and("spring.lifecycle.timeout-per-shutdown-phase=1h")
+                    .and(Forwarder.class)
+                    .start();
+            JmsTemplate plain = new JmsTemplate(new EponaConnectionFactory(broker.uri()));
+            plain.setReceiveTimeout(TestApplication.TIMEOUT.toMillis());
+            plain.convertAndSend("in", "running");
+            assertEquals("running redelivered=true", plain.receiveAndConvert("out"));
+        }
+
+        assertTimeoutPreemptively(TestApplication.TIMEOUT, context::close);
     }
 
     @Test
