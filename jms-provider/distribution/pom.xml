@@ -117,7 +117,7 @@
                         </goals>
                         <configuration>
                             <target>
-                                <java classname="io.epona.distribution.SettingsFile" classpathref="maven.compile.classpath" fork="true" timeout="300000" failonerror="true">
+                                <java classname="io.epona.distribution.DefaultConfigWriter" classpathref="maven.compile.classpath" fork="true" timeout="300000" failonerror="true">
                                     <arg value="${project.build.directory}/conf/epona.properties" />
                                 </java>
                             </target>

@@ -41,7 +41,7 @@ prepare() {
         # shellcheck disable=SC2086 # the options are meant to be split
         { cat "$common" && printf '%s\n' $access $trim; } >"$trial/options"
         if "$java/bin/java" "@$trial/options" "-XX:DumpLoadedClassList=$trial/classes" -cp "$jars" \
-            io.epona.server.cli.Rehearsal "$trial/data" </dev/null >"$trial/log" 2>&1; then
+            io.epona.server.cli.CdsTrainingRun "$trial/data" </dev/null >"$trial/log" 2>&1; then
             # The broker does not need the JMS client's classes.
             grep -v io/epona/jms/ "$trial/classes" >"$trial/kept"
             if "$java/bin/java" "@$trial/options" -Xshare:dump "-XX:SharedClassListFile=$trial/kept" \

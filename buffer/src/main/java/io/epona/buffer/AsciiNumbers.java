@@ -67,7 +67,7 @@ interface AsciiNumbers extends MutableDirectBuffer {
 
     @Override
     default int putNaturalLongAscii(int index, long value) {
-        refuseNegative(value);
+        requireNonNegative(value);
         return putLongAscii(index, value);
     }
 
@@ -84,7 +84,7 @@ interface AsciiNumbers extends MutableDirectBuffer {
 
     @Override
     default void putNaturalPaddedIntAscii(int index, int length, int value) {
-        refuseNegative(value);
+        requireNonNegative(value);
         if (digitCount(value) > length) {
             throw new NumberFormatException("number does not fit: value=" + value + " length=" + length);
         }
@@ -94,7 +94,7 @@ interface AsciiNumbers extends MutableDirectBuffer {
 
     @Override
     default int putNaturalIntAsciiFromEnd(int value, int endExclusive) {
-        refuseNegative(value);
+        requireNonNegative(value);
         int length = digitCount(value);
         putDigits(endExclusive, length, value);
         return endExclusive - length;
@@ -116,7 +116,7 @@ interface AsciiNumbers extends MutableDirectBuffer {
         return count;
     }
 
-    private static void refuseNegative(long value) {
+    private static void requireNonNegative(long value) {
         if (value < 0) {
             throw new NumberFormatException("number is negative: value=" + value);
         }

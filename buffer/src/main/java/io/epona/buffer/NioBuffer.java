@@ -27,7 +27,7 @@ import org.agrona.MutableDirectBuffer;
  * <p>There are no addresses here: {@link #addressOffset()} and {@link #wrap(long, int)} throw. Agrona's own buffers
  * ask for the address of a source, so copy to one with {@link #getBytes(int, MutableDirectBuffer, int, int)} of this one.
  */
-public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiText, Utf8Text {
+public final class NioBuffer implements DerivedBufferAccessors, AsciiNumbers, AsciiText, Utf8Text {
     /** The longest array that every JVM can allocate. */
     static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
 
@@ -99,7 +99,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     @Override
     public void wrap(byte[] buffer, int offset, int length) {
         checkRange(offset, length, buffer.length);
-        refuseIfGrowable();
+        rejectIfGrowable();
         point(buffer, null, offset, length);
     }
 
@@ -111,7 +111,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     @Override
     public void wrap(ByteBuffer buffer, int offset, int length) {
         checkRange(offset, length, buffer.capacity());
-        refuseIfGrowable();
+        rejectIfGrowable();
         if (buffer.hasArray()) {
             point(buffer.array(), buffer, buffer.arrayOffset() + offset, length);
         } else if (offset + length <= buffer.limit()) {
@@ -129,7 +129,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
     @Override
     public void wrap(DirectBuffer buffer, int offset, int length) {
         checkRange(offset, length, buffer.capacity());
-        refuseIfGrowable();
+        rejectIfGrowable();
         if (buffer.byteArray() == null && buffer.byteBuffer() == null) {
             throw new UnsupportedOperationException("buffer has neither array nor ByteBuffer: class="
                     + buffer.getClass().getName());
@@ -156,7 +156,7 @@ public final class NioBuffer implements DerivedPrimitives, AsciiNumbers, AsciiTe
         capacity = newCapacity;
     }
 
-    private void refuseIfGrowable() {
+    private void rejectIfGrowable() {
         if (isGrowable) {
             throw new UnsupportedOperationException("growable buffer owns its memory: capacity=" + capacity);
         }

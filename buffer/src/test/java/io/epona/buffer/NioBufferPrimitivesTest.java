@@ -16,7 +16,7 @@ class NioBufferPrimitivesTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldStoreLittleEndianAtEveryOffset(Memory memory) {
+    void shouldStoreLittleEndianAtEveryOffset(BufferBacking memory) {
         for (int index = 0; index <= CAPACITY - Long.BYTES; index++) {
             NioBuffer buffer = memory.create(CAPACITY);
             ByteBuffer model = ByteBuffer.allocate(CAPACITY).order(ByteOrder.LITTLE_ENDIAN);
@@ -47,7 +47,7 @@ class NioBufferPrimitivesTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldHonourAnExplicitByteOrder(Memory memory) {
+    void shouldHonourAnExplicitByteOrder(BufferBacking memory) {
         for (ByteOrder order : new ByteOrder[] {ByteOrder.LITTLE_ENDIAN, ByteOrder.BIG_ENDIAN}) {
             NioBuffer buffer = memory.create(CAPACITY);
             ByteBuffer model = ByteBuffer.allocate(CAPACITY).order(order);
@@ -75,7 +75,7 @@ class NioBufferPrimitivesTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRejectGetsOutsideTheBounds(Memory memory) {
+    void shouldRejectGetsOutsideTheBounds(BufferBacking memory) {
         NioBuffer buffer = memory.create(CAPACITY);
 
         assertBounds(Long.BYTES, buffer::getLong);
@@ -92,7 +92,7 @@ class NioBufferPrimitivesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "GROWABLE")
-    void shouldRejectPutsOutsideTheBounds(Memory memory) {
+    void shouldRejectPutsOutsideTheBounds(BufferBacking memory) {
         NioBuffer buffer = memory.create(CAPACITY);
 
         assertBounds(Long.BYTES, index -> buffer.putLong(index, LONG));

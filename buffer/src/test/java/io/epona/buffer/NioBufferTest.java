@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NioBufferTest {
     @ParameterizedTest
     @EnumSource
-    void shouldBehaveLikeAnArray(Memory memory) {
+    void shouldBehaveLikeAnArray(BufferBacking memory) {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         int capacity = 64 + random.nextInt(64);
@@ -47,7 +47,7 @@ class NioBufferTest {
             }
             case 2 -> buffer.putBytes(index, ByteBuffer.wrap(bytes), 0, length);
             case 3 -> {
-                NioBuffer source = Memory.DIRECT_RANGE.create(length);
+                NioBuffer source = BufferBacking.DIRECT_RANGE.create(length);
                 source.putBytes(0, bytes);
                 source.getBytes(0, buffer, index, length);
             }
@@ -65,7 +65,7 @@ class NioBufferTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldCopyOutThroughEveryOverload(Memory memory) {
+    void shouldCopyOutThroughEveryOverload(BufferBacking memory) {
         NioBuffer buffer = memory.create(8);
         buffer.putBytes(0, new byte[] {1, 2, 3, 4, 5, 6, 7, 8});
         ByteBuffer relative = ByteBuffer.allocate(4).position(1);
@@ -148,7 +148,7 @@ class NioBufferTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldCompareByContent(Memory memory) {
+    void shouldCompareByContent(BufferBacking memory) {
         NioBuffer buffer = memory.create(11);
         NioBuffer same = NioBuffer.allocateDirect(11);
         NioBuffer longer = NioBuffer.allocate(12);

@@ -12,7 +12,7 @@ class NioBufferTextTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRoundTripAsciiStrings(Memory memory) {
+    void shouldRoundTripAsciiStrings(BufferBacking memory) {
         NioBuffer buffer = memory.create(64);
         StringBuilder text = new StringBuilder();
 
@@ -35,7 +35,7 @@ class NioBufferTextTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRoundTripUtf8Strings(Memory memory) {
+    void shouldRoundTripUtf8Strings(BufferBacking memory) {
         NioBuffer buffer = memory.create(64);
 
         assertEquals(14, buffer.putStringUtf8(3, UTF8));
@@ -50,7 +50,7 @@ class NioBufferTextTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRoundTripNumbers(Memory memory) {
+    void shouldRoundTripNumbers(BufferBacking memory) {
         NioBuffer buffer = memory.create(24);
         for (long value : new long[] {0, 1, 9, 10, 99, 100, Integer.MAX_VALUE, Long.MAX_VALUE}) {
             int length = Long.toString(value).length();
@@ -77,7 +77,7 @@ class NioBufferTextTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRejectTextThatIsNotANumberOfTheType(Memory memory) {
+    void shouldRejectTextThatIsNotANumberOfTheType(BufferBacking memory) {
         NioBuffer buffer = memory.create(24);
 
         buffer.putStringWithoutLengthAscii(0, "2147483648");

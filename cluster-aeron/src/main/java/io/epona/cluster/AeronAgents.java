@@ -43,17 +43,17 @@ final class AeronAgents {
     private static final Duration LIVENESS_TIMEOUT = Duration.ofHours(1);
 
     /** The end of the log reaches the others with a heartbeat; without it they would wait for their timeout. */
-    private static final long FAREWELL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long SHUTDOWN_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** Aeron's mark files, which claim that a process is running for a while after it has been killed. */
-    private static final List<String> MARKS =
+    private static final List<String> MARK_FILES =
             List.of("archive/archive-mark.dat", "agreement/cluster-mark.dat", "agreement/cluster-mark-service-0.dat");
 
     private final ClusterSettings settings;
     private final AgentLoop loop;
-    private final AeronErrors errors;
+    private final AeronErrorLogger errors;
     private final String memory;
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<Aeron> clients = new ArrayList<>();
@@ -62,16 +62,16 @@ final class AeronAgents {
     private AgentInvoker service;
     private ConsensusModule consensus;
 
-    AeronAgents(ClusterSettings settings, AgentLoop loop, AeronErrors errors) {
+    AeronAgents(ClusterSettings settings, AgentLoop loop, AeronErrorLogger errors) {
         this.settings = settings;
         this.loop = loop;
         this.errors = errors;
-        memory = NodeMemory.directory(settings.own());
+        memory = AeronDirectory.directory(settings.own());
     }
 
     /** The caller has locked the node's data. {@link #close} must follow, also after a failure. */
-    void launch(MediaDriver.Context network, AgreedLog log) throws IOException {
-        for (String mark : MARKS) {
+    void launch(MediaDriver.Context network, CommittedLogService log) throws IOException {
+        for (String mark : MARK_FILES) {
             Files.deleteIfExists(settings.directory().resolve(mark));
         }
         launchDriver(network);
@@ -175,7 +175,7 @@ final class AeronAgents {
                 .idleStrategy(loop);
     }
 
-    private void launchService(AgreedLog log) {
+    private void launchService(CommittedLogService log) {
         Aeron client = connect();
         ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .aeron(client)
@@ -254,7 +254,7 @@ final class AeronAgents {
         CloseHelper.close(errors, consensus);
         CloseHelper.close(errors, service);
         long startNs = System.nanoTime();
-        while (consensus != null && System.nanoTime() - startNs < FAREWELL_NS) {
+        while (consensus != null && System.nanoTime() - startNs < SHUTDOWN_LINGER_NS) {
             if (!loop.turn(false)) {
                 loop.await(1);
             }

@@ -4,7 +4,7 @@ import io.aeron.cluster.service.Cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncException;
 import io.epona.broker.store.EffectsFormat;
@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft consensus by Aeron Cluster. An {@link Admission} decides when this node may start, a {@link Membership} runs Aeron until
- * the node stops or must resync, and a {@link Watch} compares the node with the others meanwhile.
+ * Raft consensus by Aeron Cluster. An {@link JoinCoordinator} decides when this node may start, a {@link ClusterMembershipRunner} runs Aeron until
+ * the node stops or must resync, and a {@link PeerHealthMonitor} compares the node with the others meanwhile.
  */
 public final class AeronAgreement implements Agreement {
     /** The JVM flags that a cluster node needs. */
@@ -38,7 +38,7 @@ public final class AeronAgreement implements Agreement {
     private final ClusterSettings settings;
     private final Supplier<Map<String, Integer>> commonSettings;
     private final NodeNetwork network;
-    private final Peers peers;
+    private final PeerPoller peers;
     private final NodeCounters counters = new NodeCounters();
     private final Self self = new Self();
 
@@ -47,13 +47,13 @@ public final class AeronAgreement implements Agreement {
 
     // Null before the first admission
     private Closeable lock;
-    private NodePort port;
+    private PeerRequestServer port;
     private volatile NodeContext context;
-    private volatile Watch watch;
-    private volatile Admission admission;
+    private volatile PeerHealthMonitor watch;
+    private volatile JoinCoordinator admission;
 
     /** Null until the node joins, and during a resync. */
-    private volatile Membership membership;
+    private volatile ClusterMembershipRunner membership;
 
     private volatile boolean isClosed;
 
@@ -73,7 +73,7 @@ public final class AeronAgreement implements Agreement {
         this.settings = settings;
         this.commonSettings = commonSettings;
         network = new NodeNetwork(settings);
-        peers = new Peers(settings, network);
+        peers = new PeerPoller(settings, network);
     }
 
     static void requireJvmFlags() {
@@ -96,7 +96,7 @@ public final class AeronAgreement implements Agreement {
             } else {
                 closeMembership();
                 context.directory().open();
-                admission = new Admission(context, () -> isClosed);
+                admission = new JoinCoordinator(context, () -> isClosed);
             }
             admission.run();
         }
@@ -107,11 +107,11 @@ public final class AeronAgreement implements Agreement {
         NodeDirectory directory = new NodeDirectory(settings.node(), settings.directory(), journal);
         directory.open();
         NodeContext opened = new NodeContext(
-                settings, directory, network, peers, new AeronErrors(self::scrub, System::nanoTime), counters);
-        admission = new Admission(opened, () -> isClosed);
-        watch = new Watch(opened, self, commonSettings);
+                settings, directory, network, peers, new AeronErrorLogger(self::scrub, System::nanoTime), counters);
+        admission = new JoinCoordinator(opened, () -> isClosed);
+        watch = new PeerHealthMonitor(opened, self, commonSettings);
         context = opened;
-        port = NodePort.open(settings.own(), network, self);
+        port = PeerRequestServer.open(settings.own(), network, self);
         watch.start();
         if (!network.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(
@@ -127,14 +127,14 @@ public final class AeronAgreement implements Agreement {
     public synchronized void join(Member member, long logPosition) {
         if (!isClosed) {
             // A new cluster should activate its effects version before clients arrive.
-            membership = new Membership(context, member, logPosition, watch::wake);
+            membership = new ClusterMembershipRunner(context, member, logPosition, watch::wake);
             membership.start();
         }
     }
 
     @Override
     public void propose(Place place, byte[] batch) {
-        Membership current = membership;
+        ClusterMembershipRunner current = membership;
         if (current != null) {
             current.propose(place, batch);
         }
@@ -152,7 +152,7 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public void stepDown() {
-        self.membership().ifPresent(Membership::stepDown);
+        self.membership().ifPresent(ClusterMembershipRunner::stepDown);
     }
 
     @Override
@@ -166,7 +166,7 @@ public final class AeronAgreement implements Agreement {
         Role role = own == null ? Role.STARTING : own.role();
         List<ClusterView.Member> members = new ArrayList<>(peers.members());
         members.add(
-                settings.node(), Peers.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
+                settings.node(), PeerPoller.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
         long dropped =
                 network.protection().map(DatagramProtection::droppedCount).orElse(0L);
         return Optional.of(
@@ -174,24 +174,24 @@ public final class AeronAgreement implements Agreement {
     }
 
     /** This node, as its peers and the health monitor see it. */
-    private final class Self implements NodePort.Node, Watch.Node {
+    private final class Self implements PeerRequestServer.Node, PeerHealthMonitor.Node {
         @Override
-        public Optional<Membership> membership() {
+        public Optional<ClusterMembershipRunner> membership() {
             return Optional.ofNullable(membership);
         }
 
         @Override
         public NodeReport report(NodeReport.Query query) {
-            Optional<Membership> joined = membership();
-            Optional<RaftStatus> raft = joined.flatMap(Membership::status);
+            Optional<ClusterMembershipRunner> joined = membership();
+            Optional<RaftStatus> raft = joined.flatMap(ClusterMembershipRunner::status);
             int active = joined.map(current -> current.member().activeEffectsVersion())
-                    .orElse(NodeFormat.NOT_OPEN);
+                    .orElse(NodeFormatVersions.NOT_OPEN);
             return new NodeReport(
                     raft.map(this::state)
                             .orElseGet(() -> admission.state(
-                                    joined.filter(Membership::hasPast).isPresent())),
+                                    joined.filter(ClusterMembershipRunner::hasHistory).isPresent())),
                     watch.health(),
-                    new NodeFormat(EffectsFormat.SUPPORTED, active),
+                    new NodeFormatVersions(EffectsFormat.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
                     context.directory().clusterId(),
                     raft.map(RaftStatus::log).orElseGet(() -> admission.isResyncing() ? admission.log() : null),
@@ -201,11 +201,11 @@ public final class AeronAgreement implements Agreement {
                             query.wantsDiskUsage() ? context.directory().diskUsage() : 0));
         }
 
-        private Role roleWithoutAeron(Optional<Membership> joined) {
+        private Role roleWithoutAeron(Optional<ClusterMembershipRunner> joined) {
             if (admission.isResyncing() || context.directory().resyncReason().isPresent()) {
                 return Role.RESYNCING;
             }
-            return joined.filter(Membership::isSuspended).isPresent() ? Role.DISK_FULL : Role.STARTING;
+            return joined.filter(ClusterMembershipRunner::isSuspended).isPresent() ? Role.DISK_FULL : Role.STARTING;
         }
 
         /** A node of a new cluster stays ready for the last one to start until a leader is elected. */
@@ -216,7 +216,7 @@ public final class AeronAgreement implements Agreement {
                     settings.node(),
                     settings.describe(),
                     phase,
-                    phase == Phase.READY ? admission.state(false).journalId() : HeldFile.NO_JOURNAL,
+                    phase == Phase.READY ? admission.state(false).journalId() : ResyncFile.NO_JOURNAL,
                     raft.term(),
                     raft.commitPosition(),
                     raft.log().start());
@@ -224,7 +224,7 @@ public final class AeronAgreement implements Agreement {
 
         @Override
         public PinnedFiles pin() throws IOException {
-            Membership current = membership;
+            ClusterMembershipRunner current = membership;
             return current == null ? admission.pinOrigin() : current.pin();
         }
 
@@ -240,7 +240,7 @@ public final class AeronAgreement implements Agreement {
     }
 
     private void closeMembership() {
-        Membership former;
+        ClusterMembershipRunner former;
         synchronized (this) {
             former = membership;
         }

@@ -9,7 +9,7 @@ import io.aeron.driver.MediaDriver;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
 import io.epona.cluster.files.PinnedFiles;
-import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.net.DriverSockets;
 import java.io.IOException;
 import java.util.List;
@@ -37,13 +37,13 @@ final class AeronNode implements AutoCloseable {
     private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final NodeContext context;
-    private final Events events;
+    private final CommittedEventQueue events;
     private final Runnable onChange;
     private final DriverSockets sockets;
     private final AgentLoop loop;
     private final AeronAgents agents;
-    private final Proposals proposals;
-    private final TaskQueue tasks;
+    private final PendingProposals proposals;
+    private final RaftTaskQueue tasks;
     private final Thread thread = new Thread(this::run, "epona-raft");
     private final CompletableFuture<Void> launched = new CompletableFuture<>();
     private Aeron client;
@@ -59,15 +59,15 @@ final class AeronNode implements AutoCloseable {
     private volatile boolean isStopping;
 
     /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
-    AeronNode(NodeContext context, LogExtent log, Runnable onChange) throws IOException {
+    AeronNode(NodeContext context, RaftLogExtent log, Runnable onChange) throws IOException {
         this.context = context;
         this.onChange = onChange;
-        events = new Events(onChange);
+        events = new CommittedEventQueue(onChange);
         sockets = context.network().openSockets();
         loop = new AgentLoop(sockets);
         agents = new AeronAgents(context.settings(), loop, context.errors());
-        proposals = new Proposals(loop);
-        tasks = new TaskQueue(loop::wake);
+        proposals = new PendingProposals(loop);
+        tasks = new RaftTaskQueue(loop::wake);
         status = new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>());
     }
 
@@ -104,7 +104,7 @@ final class AeronNode implements AutoCloseable {
     private void launch() throws IOException {
         MediaDriver.Context network = sockets.install(new MediaDriver.Context())
                 .nameResolver(context.network().addresses());
-        agents.launch(network, new AgreedLog(events, proposals::onAgreed, cause -> fault = cause));
+        agents.launch(network, new CommittedLogService(events, proposals::onCommitted, cause -> fault = cause));
         client = agents.connect();
         archive = new RaftArchive(context.settings(), agents, client, status.log());
         IntSupplier consensus = agents.consensusCycle();
@@ -157,7 +157,7 @@ final class AeronNode implements AutoCloseable {
         Role role = election != ElectionState.CLOSED
                 ? Role.ELECTING
                 : leaderTerm == NOT_LEADER ? Role.FOLLOWER : Role.LEADER;
-        LogExtent log = archive.extent();
+        RaftLogExtent log = archive.extent();
         isLogMoving = log.end() != status.log().end();
         status = new RaftStatus(
                 role,
@@ -168,7 +168,7 @@ final class AeronNode implements AutoCloseable {
         statusDueNs = System.nanoTime() + STATUS_INTERVAL_NS;
     }
 
-    Events events() {
+    CommittedEventQueue events() {
         return events;
     }
 
@@ -232,6 +232,6 @@ final class AeronNode implements AutoCloseable {
             loop.abortAfter(STOP_LIMIT_NS);
             loop.wake();
         }
-        Threads.join(thread);
+        NodeThreads.join(thread);
     }
 }

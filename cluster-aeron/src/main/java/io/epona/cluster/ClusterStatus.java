@@ -30,8 +30,8 @@ public record ClusterStatus(int node, int leader, List<Member> members) {
      */
     public record Member(int number, String address, long term, long logPosition, long silentMs) {
         /** Asks the node for its effects versions; empty if it does not respond within 1.5 s. */
-        public Optional<NodeFormat> askFormat() {
-            return NodeCall.format(io.epona.cluster.ClusterMember.ofConsensusEndpoint(address));
+        public Optional<NodeFormatVersions> askFormat() {
+            return PeerConnection.format(io.epona.cluster.ClusterMember.ofConsensusEndpoint(address));
         }
     }
 

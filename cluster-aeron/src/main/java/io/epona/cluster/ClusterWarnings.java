@@ -16,19 +16,19 @@ import org.slf4j.LoggerFactory;
 final class ClusterWarnings {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterWarnings.class);
 
-    private final Lasting noMajority = new Lasting(3);
-    private final Lasting lostRedundancy = new Lasting(5);
-    private final Lasting otherSettings = new Lasting(10);
-    private final Lasting alarm = new Lasting(0);
+    private final PersistentCondition noMajority = new PersistentCondition(3);
+    private final PersistentCondition lostRedundancy = new PersistentCondition(5);
+    private final PersistentCondition otherSettings = new PersistentCondition(10);
+    private final PersistentCondition alarm = new PersistentCondition(0);
 
     /** Describes a condition; the empty text stands for its absence. */
-    private static final class Lasting {
+    private static final class PersistentCondition {
         private final long delayNs;
         private String current = "";
         private String logged = "";
         private long sinceNs;
 
-        Lasting(long delayS) {
+        PersistentCondition(long delayS) {
             delayNs = TimeUnit.SECONDS.toNanos(delayS);
         }
 

@@ -7,6 +7,6 @@ record NodeContext(
         ClusterSettings settings,
         NodeDirectory directory,
         NodeNetwork network,
-        Peers peers,
-        AeronErrors errors,
+        PeerPoller peers,
+        AeronErrorLogger errors,
         NodeCounters counters) {}

@@ -1,16 +1,16 @@
 package io.epona.cluster;
 
-import io.epona.broker.replica.BatchOrder;
-import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.BatchAssembler;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.JournalHead;
 import io.epona.broker.replica.OfflineReplica;
 import io.epona.broker.replica.ResyncException;
 import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.log.LogEntries;
+import io.epona.cluster.log.RaftEntryDecoder;
 import io.epona.cluster.log.ProposalFrame;
 import io.epona.cluster.log.RaftLogFiles;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.DurableFileOperations;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public final class NodeDetachment {
         AeronAgreement.requireJvmFlags();
         Path cluster = data.resolve("cluster");
         Path journal = data.resolve("journal");
-        if (!HeldFile.isOfClusterNode(data) || HeldFile.journalId(journal) == HeldFile.NO_JOURNAL) {
+        if (!ResyncFile.isOfClusterNode(data) || ResyncFile.journalId(journal) == ResyncFile.NO_JOURNAL) {
             throw new IOException("this is no directory of a cluster node with a journal: directory=" + data);
         }
         Closeable lock = NodeDirectory.lock(cluster);
@@ -49,26 +49,26 @@ public final class NodeDetachment {
             Path moved = data.resolve("cluster-detached-" + SystemEpochClock.INSTANCE.time());
             Result result;
             try (OfflineReplica replica = new OfflineReplica(journal)) {
-                Tail tail = new Tail(replica);
+                RaftTailReplay tail = new RaftTailReplay(replica);
                 String problem = tail.apply(cluster);
                 result = new Result(replica.head(), tail.count, problem, moved);
             } catch (JournalOpenException e) {
                 throw new IOException(e.getMessage(), e);
             }
-            new DirectoryEntries().rename(cluster, moved);
+            new DurableFileOperations().rename(cluster, moved);
             return result;
         }
     }
 
-    private static final class Tail implements LogEntries.Handler {
+    private static final class RaftTailReplay implements RaftEntryDecoder.Handler {
         private final OfflineReplica replica;
-        private final BatchOrder order;
+        private final BatchAssembler order;
         private final ProposalFrame frame = new ProposalFrame();
         private int count;
 
-        Tail(OfflineReplica replica) {
+        RaftTailReplay(OfflineReplica replica) {
             this.replica = replica;
-            order = BatchOrder.after(replica.head().place());
+            order = BatchAssembler.after(replica.head().batchId());
         }
 
         String apply(Path cluster) throws IOException {
@@ -97,7 +97,7 @@ public final class NodeDetachment {
                             buffer,
                             frame.contentOffset(),
                             frame.contentLength())
-                    && frame.place().compareTo(replica.head().place()) > 0) {
+                    && frame.place().compareTo(replica.head().batchId()) > 0) {
                 replica.apply(frame.place(), order.batch(), order.batchLength(), position);
                 count++;
             }

@@ -1,7 +1,7 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogExtent;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 record NodeReport(
         NodeState state,
         NodeHealth health,
-        NodeFormat format,
+        NodeFormatVersions format,
         Role role,
         long clusterId,
-        LogExtent log,
+        RaftLogExtent log,
         String alarm,
         Details details) {
     /** No node number, with which the response of an earlier release begins. */
@@ -46,7 +46,7 @@ record NodeReport(
         static final Details NONE = new Details(Long.MAX_VALUE, 0);
     }
 
-    static NodeReport ofEarlierRelease(NodeState state, NodeHealth health, NodeFormat format) {
+    static NodeReport ofEarlierRelease(NodeState state, NodeHealth health, NodeFormatVersions format) {
         Role role =
                 switch (state.phase()) {
                     case LEADS -> Role.LEADER;
@@ -88,10 +88,10 @@ record NodeReport(
         return new NodeReport(
                 NodeState.read(in.readInt(), in),
                 NodeHealth.read(in),
-                NodeFormat.read(in),
+                NodeFormatVersions.read(in),
                 role(in.readUTF()),
                 in.readLong(),
-                in.readBoolean() ? new LogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
+                in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
                 in.readUTF(),
                 new Details(in.readLong(), in.readLong()));
     }

@@ -10,10 +10,10 @@ import java.io.IOException;
  * @param members its {@code cluster.members}
  * @param journalId of its journal, 0 if there is none
  * @param term its leadership term; an earlier release reports it only as the leader
- * @param agreed its commit position
+ * @param commitPosition its commit position
  * @param logStart where its Raft log begins; an earlier release reports it only as the leader
  */
-record NodeState(int node, String members, Phase phase, long journalId, long term, long agreed, long logStart) {
+record NodeState(int node, String members, Phase phase, long journalId, long term, long commitPosition, long logStart) {
     /** How far a node has come. */
     enum Phase {
         /** It has no data, and does not know yet whether the others have. */
@@ -35,7 +35,7 @@ record NodeState(int node, String members, Phase phase, long journalId, long ter
         out.writeByte(phase.ordinal());
         out.writeLong(journalId);
         out.writeLong(term);
-        out.writeLong(agreed);
+        out.writeLong(commitPosition);
         out.writeLong(logStart);
     }
 

@@ -9,7 +9,7 @@ import io.aeron.exceptions.AeronException;
 import io.epona.broker.replica.ResyncException;
 import io.epona.cluster.files.NodeFile;
 import io.epona.cluster.files.PinnedFiles;
-import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -41,7 +41,7 @@ final class RaftArchive {
     private long end;
 
     /** @param recovered the log as it was before Aeron started */
-    RaftArchive(ClusterSettings settings, AeronAgents agents, Aeron client, LogExtent recovered) {
+    RaftArchive(ClusterSettings settings, AeronAgents agents, Aeron client, RaftLogExtent recovered) {
         this.settings = settings;
         this.agents = agents;
         this.client = client;
@@ -53,17 +53,17 @@ final class RaftArchive {
         return agents.module().recordingLog();
     }
 
-    LogExtent extent() {
+    RaftLogExtent extent() {
         RecordingLog.Entry last = terms().findLastTerm();
         if (last == null) {
-            return LogExtent.EMPTY;
+            return RaftLogExtent.EMPTY;
         }
         CountersReader counters = client.countersReader();
         int recorded = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
         end = recorded >= 0
                 ? counters.getCounterValue(recorded)
                 : Math.max(end, agents.module().commitPositionCounter().get());
-        return new LogExtent(last.leadershipTermId, start, end);
+        return new RaftLogExtent(last.leadershipTermId, start, end);
     }
 
     /** Never changed afterwards. */

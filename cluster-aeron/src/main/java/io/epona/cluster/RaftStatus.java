@@ -1,7 +1,7 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogExtent;
 import java.util.NavigableMap;
 
 /**
@@ -11,7 +11,7 @@ import java.util.NavigableMap;
  * @param term the leadership term that it has last joined
  * @param termBases for each term in its log, where that begins
  */
-record RaftStatus(Role role, long term, long commitPosition, LogExtent log, NavigableMap<Long, Long> termBases) {
+record RaftStatus(Role role, long term, long commitPosition, RaftLogExtent log, NavigableMap<Long, Long> termBases) {
     /** Where the entries of a term and all earlier ones end; {@link Long#MAX_VALUE} if no later term is known. */
     long endOf(long earlierTerm) {
         return termBases.tailMap(earlierTerm, false).values().stream()

@@ -40,7 +40,7 @@ final class ReplicaChecks {
     }
 
     static NodeReport.Query query(JournalHead head) {
-        return new NodeReport.Query(head.place().term(), false);
+        return new NodeReport.Query(head.batchId().term(), false);
     }
 
     /**
@@ -51,23 +51,23 @@ final class ReplicaChecks {
      * @throws ResyncException if it has not
      */
     static void requireCommitted(JournalHead head, List<NodeReport> reports) {
-        Optional<NodeReport> leader = Peers.leader(reports)
+        Optional<NodeReport> leader = PeerPoller.leader(reports)
                 .filter(found ->
                         found.clusterId() == head.clusterId() || found.clusterId() == 0 || head.clusterId() == 0);
         if (leader.isPresent() && leader.get().details().termEnd() < head.logPosition()) {
             throw new ResyncException(
                     ResyncReason.DIVERGED,
-                    "journal has committed batches that the leader lacks: lastBatch=" + head.place() + " logPosition="
+                    "journal has committed batches that the leader lacks: lastBatch=" + head.batchId() + " logPosition="
                             + head.logPosition() + " leader=" + leader.get().node() + " termEndsThereAt="
                             + leader.get().details().termEnd());
         }
     }
 
     /** @param head as it was when the reports were asked for */
-    void run(Membership membership, JournalHead head, List<NodeReport> reports, ClusterView view) {
+    void run(ClusterMembershipRunner membership, JournalHead head, List<NodeReport> reports, ClusterView view) {
         Optional<RaftStatus> status = membership.status();
         try {
-            Admission.strangers(context, reports);
+            JoinCoordinator.foreignMembers(context, reports);
             if (status.isPresent()) {
                 watchRaftThread(membership, status.get());
                 requireCommitted(head, reports);
@@ -86,11 +86,11 @@ final class ReplicaChecks {
      * Some of Aeron's waits have no deadline. A leader that hangs in one keeps its clients from the next leader. Rounds are counted
      * instead of time, which also passes while the process is paused.
      */
-    private void watchRaftThread(Membership membership, RaftStatus status) {
+    private void watchRaftThread(ClusterMembershipRunner membership, RaftStatus status) {
         silentRounds = status == lastStatus && !membership.isApplying() ? silentRounds + 1 : 0;
         lastStatus = status;
         long limitMs = Math.max(MIN_SILENCE_MS, 2L * context.settings().heartbeatTimeoutMs());
-        if (silentRounds == limitMs / Watch.INTERVAL_MS) {
+        if (silentRounds == limitMs / PeerHealthMonitor.INTERVAL_MS) {
             LOGGER.error("Raft thread is blocked, and is restarted: at={}", membership.raftStack());
             membership.restart();
         }
@@ -101,7 +101,7 @@ final class ReplicaChecks {
         if (own.role() != Role.ELECTING) {
             return;
         }
-        Optional<NodeReport> leader = Peers.leader(reports);
+        Optional<NodeReport> leader = PeerPoller.leader(reports);
         List<NodeReport> sources = leader.map(List::of)
                 .orElseGet(() -> reports.stream()
                         .filter(other -> other.isParticipating()
@@ -119,7 +119,7 @@ final class ReplicaChecks {
         }
     }
 
-    private void repairLatentDamage(Membership membership, ClusterView view) {
+    private void repairLatentDamage(ClusterMembershipRunner membership, ClusterView view) {
         long nowNs = System.nanoTime();
         Optional<ResyncException> damage = membership.scrub().damage();
         if (damage.isEmpty() || !view.canStop(view.node())) {
@@ -140,7 +140,7 @@ final class ReplicaChecks {
     }
 
     /** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. */
-    private void watchProgress(Membership membership, Optional<RaftStatus> status, List<NodeReport> reports) {
+    private void watchProgress(ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeReport> reports) {
         long nowNs = System.nanoTime();
         long position = Math.max(
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
@@ -158,7 +158,7 @@ final class ReplicaChecks {
             progressNs = nowNs;
         } else if (nowNs - progressNs > stallNs * Math.max(1, Math.min(stalls, STALL_HEARTBEATS))) {
             progressNs = nowNs;
-            if (Peers.leader(reports).isPresent() && ++stalls == 2) {
+            if (PeerPoller.leader(reports).isPresent() && ++stalls == 2) {
                 throw new ResyncException(ResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
             }
             LOGGER.warn(

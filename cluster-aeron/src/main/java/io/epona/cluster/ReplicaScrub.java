@@ -28,7 +28,7 @@ final class ReplicaScrub implements AutoCloseable {
     private final NodeContext context;
     private final Supplier<Optional<RaftStatus>> status;
     private final long bytesPerSecond;
-    private final Thread thread = Threads.daemon("epona-replica-scrub", this::run);
+    private final Thread thread = NodeThreads.daemon("epona-replica-scrub", this::run);
     private long unpaidLength;
     private volatile boolean isRequested;
     private volatile boolean isClosed;
@@ -129,6 +129,6 @@ final class ReplicaScrub implements AutoCloseable {
     public void close() {
         isClosed = true;
         LockSupport.unpark(thread);
-        Threads.join(thread);
+        NodeThreads.join(thread);
     }
 }

@@ -5,7 +5,7 @@ import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
 import io.epona.cluster.files.JournalScrub;
 import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogFiles;
 import io.epona.cluster.log.VoteFile;
 import java.io.IOException;
@@ -50,11 +50,11 @@ final class Resync {
     private final BooleanSupplier isClosed;
     private final long heartbeatTimeoutNs;
     private final long startNs = System.nanoTime();
-    private final Notice obstacle = new Notice();
+    private final ChangeLogFilter obstacle = new ChangeLogFilter();
     private final Map<Integer, Integer> failuresBySource = new HashMap<>();
     private long progressNs;
     private boolean isInspected;
-    private volatile LogExtent ownLog;
+    private volatile RaftLogExtent ownLog;
 
     /** A copy that is complete but damaged. */
     private static final class DamagedCopyException extends IOException {
@@ -74,7 +74,7 @@ final class Resync {
     }
 
     /** Null unless the node has a Raft log without damage. Any thread. */
-    LogExtent ownLog() {
+    RaftLogExtent ownLog() {
         return ownLog;
     }
 
@@ -96,7 +96,7 @@ final class Resync {
     /** Tries one source, if there is a safe one; returns whether the node may start. */
     boolean attempt(List<NodeReport> others) throws IOException {
         inspectOwnLog();
-        if (Peers.leader(others).isPresent()) {
+        if (PeerPoller.leader(others).isPresent()) {
             // Until then the leader may still commit by an acknowledgement that this node has sent before it stopped.
             await(startNs + heartbeatTimeoutNs);
             return copyWithLeader(context.peers().poll(DISK_USAGE));
@@ -121,7 +121,7 @@ final class Resync {
 
     private boolean copyWithLeader(List<NodeReport> others) throws IOException {
         long askedNs = System.nanoTime();
-        Optional<NodeReport> found = Peers.leader(others);
+        Optional<NodeReport> found = PeerPoller.leader(others);
         if (found.isEmpty()) {
             return false;
         }
@@ -137,13 +137,13 @@ final class Resync {
         // Beside the copy, which a later election need not spoil.
         CompletableFuture<Boolean> isConfirmed = CompletableFuture.supplyAsync(
                 () -> isStillLeader(leader, askedNs),
-                task -> Threads.daemon("epona-resync", task).start());
+                task -> NodeThreads.daemon("epona-resync", task).start());
         if (!makeRoom(source.get(), isConfirmed)) {
             return false;
         }
         return copy(source.get(), copied -> {
-            if (copied.end() < leader.agreed() || copied.lastTerm() < leader.term()) {
-                throw new IOException("it is behind the leader: end=" + copied.end() + " committed=" + leader.agreed());
+            if (copied.end() < leader.commitPosition() || copied.lastTerm() < leader.term()) {
+                throw new IOException("it is behind the leader: end=" + copied.end() + " committed=" + leader.commitPosition());
             } else if (!isConfirmed.join()) {
                 throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
             }
@@ -182,7 +182,7 @@ final class Resync {
         return true;
     }
 
-    private void acceptIfRecent(LogExtent copied) throws IOException {
+    private void acceptIfRecent(RaftLogExtent copied) throws IOException {
         if (copied.isAsRecentAs(ownLog)) {
             accept(VoteFile.NONE);
         } else if (reason() == ResyncReason.JOURNAL_DAMAGED) {
@@ -235,7 +235,7 @@ final class Resync {
     @FunctionalInterface
     private interface Acceptance {
         /** @throws IOException to reject the copy */
-        void accept(LogExtent copied) throws IOException;
+        void accept(RaftLogExtent copied) throws IOException;
     }
 
     private boolean copy(NodeReport source, Acceptance acceptance) throws IOException {
@@ -248,7 +248,7 @@ final class Resync {
                 source.node(),
                 directory.resyncReason().map(ResyncReason::name).orElse("EMPTY"),
                 source.details().diskUsage() == 0 ? "unknown" : source.details().diskUsage());
-        try (NodeCall call = context.peers().connect(member)) {
+        try (PeerConnection call = context.peers().connect(member)) {
             directory.createDraft();
             long end = call.fetch(directory, this::onCopied);
             acceptance.accept(verify(end));
@@ -283,10 +283,10 @@ final class Resync {
         }
     }
 
-    private LogExtent verify(long expectedEnd) throws IOException {
+    private RaftLogExtent verify(long expectedEnd) throws IOException {
         try {
             JournalScrub.run(directory.journalDraft(), length -> {});
-            LogExtent copied = new RaftLogFiles(directory.clusterDraft()).verify();
+            RaftLogExtent copied = new RaftLogFiles(directory.clusterDraft()).verify();
             if (copied.end() != expectedEnd) {
                 throw new DamagedCopyException(
                         "Raft log ends early: end=" + copied.end() + " expected=" + expectedEnd, null);
@@ -298,8 +298,8 @@ final class Resync {
     }
 
     private void requestScrub(ClusterMember member) {
-        try (NodeCall call = context.peers().connect(member)) {
-            call.ask(NodePort.ASK_SCRUB).read();
+        try (PeerConnection call = context.peers().connect(member)) {
+            call.request(PeerRequestServer.ASK_SCRUB).read();
         } catch (IOException e) {
             LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
         }

@@ -37,7 +37,7 @@ class AeronAgreementTest {
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final AeronAgreement[] agreements = new AeronAgreement[NODES];
-    private final Witness[] witnesses = new Witness[NODES];
+    private final RecordingNode[] witnesses = new RecordingNode[NODES];
     private List<ClusterMember> members;
     private int leader;
     private int proposed;
@@ -48,7 +48,7 @@ class AeronAgreementTest {
     @BeforeEach
     void startNodes() throws Exception {
         System.setProperty(ConsensusModule.Configuration.SESSION_TIMEOUT_PROP_NAME, SESSION_MS + "ms");
-        members = FreeMembers.find(NODES);
+        members = FreeMemberPorts.find(NODES);
         ExecutorService starts = Executors.newFixedThreadPool(NODES);
         List<Future<?>> started = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
@@ -81,7 +81,7 @@ class AeronAgreementTest {
     private void start(int node, long logPosition) throws IOException {
         Path data = directory.resolve("node" + node);
         Path journal = Files.createDirectories(data.resolve("journal"));
-        witnesses[node] = new Witness();
+        witnesses[node] = new RecordingNode();
         agreements[node] = new AeronAgreement(
                 new ClusterSettings(node, members, data.resolve("cluster"), ClusterSettings.MIN_LOG_LENGTH, 1_000));
         agreements[node].admit(journal);
@@ -107,7 +107,7 @@ class AeronAgreementTest {
 
     private void assertAllHeard() {
         List<Integer> expected = IntStream.rangeClosed(1, proposed).boxed().toList();
-        for (Witness witness : witnesses) {
+        for (RecordingNode witness : witnesses) {
             await(() -> witness.heard.size() >= proposed, "all is heard");
             assertEquals(expected, witness.numbers());
             assertEquals(null, witness.failure);
@@ -139,16 +139,16 @@ class AeronAgreementTest {
         assertAllHeard();
         int node = (leader + 1) % NODES;
         await(() -> witnesses[node].snapshot > 0, "snapshot is taken");
-        Witness before = witnesses[node];
+        RecordingNode before = witnesses[node];
         agreements[node].close();
-        Witness.Heard kept = before.heard.get(2);
+        RecordingNode.Heard kept = before.heard.get(2);
         assertTrue(kept.logPosition() < before.snapshot);
 
         start(node, kept.logPosition());
 
         List<Integer> lost =
                 IntStream.rangeClosed(kept.number() + 1, proposed).boxed().toList();
-        Witness after = witnesses[node];
+        RecordingNode after = witnesses[node];
         await(() -> after.numbers().contains(proposed), "all is heard");
         List<Integer> heard = after.numbers();
         assertEquals(lost, heard.subList(heard.size() - lost.size(), heard.size()));

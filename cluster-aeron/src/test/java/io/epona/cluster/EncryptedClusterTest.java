@@ -87,9 +87,9 @@ class EncryptedClusterTest {
         cluster.setNetwork(caller);
         NodeNetwork network = new NodeNetwork(cluster.settings(1));
         assertThrows(IOException.class, () -> {
-            try (NodeCall call =
-                    new NodeCall(network.connect(cluster.settings(0).own()))) {
-                call.ask(NodePort.ASK_FILES).readInt();
+            try (PeerConnection call =
+                    new PeerConnection(network.connect(cluster.settings(0).own()))) {
+                call.request(PeerRequestServer.ASK_FILES).readInt();
             }
         });
     }

@@ -38,7 +38,7 @@ final class LocalCluster implements AutoCloseable {
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(90);
 
     private final Path directory;
-    private final List<ClusterMember> addresses = FreeMembers.find(MAX_NODES);
+    private final List<ClusterMember> addresses = FreeMemberPorts.find(MAX_NODES);
     private final int[] ports =
             IntStream.range(0, MAX_NODES).map(node -> Ports.next()).toArray();
     private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
@@ -61,7 +61,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Gives a member other ports, for the nodes that start from now on. */
     void moveMember(int node) {
-        addresses.set(node, FreeMembers.find(1).get(0));
+        addresses.set(node, FreeMemberPorts.find(1).get(0));
     }
 
     Path data(int node) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.log.LogExtent;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,7 +101,7 @@ class RunbookTest {
             cluster.sendBulk(40, false);
             cluster.awaitHealthy();
             cluster.stop(0, 1, 2);
-            LogExtent log = new RaftLogFiles(cluster.settings(0).directory()).verify();
+            RaftLogExtent log = new RaftLogFiles(cluster.settings(0).directory()).verify();
             assertTrue(
                     log.end() - log.start() <= ClusterSettings.MIN_LOG_LENGTH + 16L * LocalCluster.MIB, log::toString);
             cluster.start(0, 1, 2);

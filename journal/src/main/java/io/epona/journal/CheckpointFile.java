@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.FileWindow;
@@ -36,7 +36,7 @@ final class CheckpointFile implements CheckpointReader, Closeable {
      *
      * @return null if there is none
      */
-    static CheckpointFile open(Disk disk) throws IOException {
+    static CheckpointFile open(StorageDirectory disk) throws IOException {
         if (!disk.list().contains(CheckpointFormat.FILE)) {
             return null;
         }

@@ -1,9 +1,9 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.timing.ReadingProgress;
+import io.epona.journal.timing.RecoveryProgressLogger;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class CheckpointRecovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(CheckpointRecovery.class);
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final List<SegmentHeader> segments;
     private final RecoveryHandler handler;
     private boolean isUnusable;
@@ -25,7 +25,7 @@ final class CheckpointRecovery {
     /** A checkpoint is renamed into place only once the log is synced this far. */
     private long syncedPosition;
 
-    CheckpointRecovery(Disk disk, List<SegmentHeader> segments, RecoveryHandler handler) {
+    CheckpointRecovery(StorageDirectory disk, List<SegmentHeader> segments, RecoveryHandler handler) {
         this.disk = disk;
         this.segments = segments;
         this.handler = handler;
@@ -55,8 +55,8 @@ final class CheckpointRecovery {
      *
      * @return the scan that replayed the records
      */
-    LogScan read() throws IOException, JournalCorruptException {
-        LogScan scan = run();
+    RecoveryScan read() throws IOException, JournalCorruptException {
+        RecoveryScan scan = run();
         if (scan == null) {
             scan = readAll();
         }
@@ -74,10 +74,10 @@ final class CheckpointRecovery {
         return scan;
     }
 
-    private LogScan readAll() throws IOException, JournalCorruptException {
+    private RecoveryScan readAll() throws IOException, JournalCorruptException {
         long end = segments.get(segments.size() - 1).nextBasePosition();
-        ReadingProgress progress = new ReadingProgress(disk, oldest().basePosition(), end);
-        LogScan scan = new LogScan(disk, segments, view -> {
+        RecoveryProgressLogger progress = new RecoveryProgressLogger(disk, oldest().basePosition(), end);
+        RecoveryScan scan = new RecoveryScan(disk, segments, view -> {
             handler.onRecord(view);
             progress.reach(view.position());
         });
@@ -86,7 +86,7 @@ final class CheckpointRecovery {
     }
 
     /** @return null if the whole log must be replayed instead */
-    private LogScan run() throws IOException, JournalCorruptException {
+    private RecoveryScan run() throws IOException, JournalCorruptException {
         try (CheckpointFile file = open()) {
             return file == null || !isForThisLog(file) ? null : runFrom(file);
         }
@@ -105,7 +105,7 @@ final class CheckpointRecovery {
 
     private boolean isForThisLog(CheckpointFile file) {
         if (file.defect() != null) {
-            refuse(file.defect());
+            reject(file.defect());
             return false;
         }
         CheckpointFormat.Header header = file.header();
@@ -124,22 +124,22 @@ final class CheckpointRecovery {
         }
         if (header.startPosition() > header.endPosition()
                 || header.endPosition() > segments.get(segments.size() - 1).nextBasePosition()) {
-            refuse("log ends before the checkpoint: endPosition=" + header.endPosition());
+            reject("log ends before the checkpoint: endPosition=" + header.endPosition());
             return false;
         }
         return true;
     }
 
-    private void refuse(String reason) {
+    private void reject(String reason) {
         LOGGER.warn("checkpoint is not used: directory={} reason={}", disk, reason);
         isUnusable = true;
     }
 
-    private LogScan runFrom(CheckpointFile file) throws IOException, JournalCorruptException {
+    private RecoveryScan runFrom(CheckpointFile file) throws IOException, JournalCorruptException {
         long start = file.header().startPosition();
         long end = file.header().endPosition();
-        if (!new LogScan(disk, segments, view -> {}).reaches(indexOf(start), start, end)) {
-            refuse("log ends before the checkpoint: endPosition=" + end);
+        if (!new RecoveryScan(disk, segments, view -> {}).reaches(indexOf(start), start, end)) {
+            reject("log ends before the checkpoint: endPosition=" + end);
             return null;
         }
         if (!handler.onCheckpoint(file)) {
@@ -147,7 +147,7 @@ final class CheckpointRecovery {
             return null;
         }
         startPosition = start;
-        LogScan scan = new LogScan(disk, segments, handler);
+        RecoveryScan scan = new RecoveryScan(disk, segments, handler);
         scan.run(indexOf(start), start);
         return scan;
     }

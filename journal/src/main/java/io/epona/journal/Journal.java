@@ -1,14 +1,14 @@
 package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.timing.Durations;
+import io.epona.journal.timing.DurationHistogram;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * An append-only log of opaque records, addressed by 64-bit positions.
  *
  * <p>One thread, the owner, calls every method except {@link #durablePosition()}, {@link #syncedPosition()} and {@link
- * #isFull()}, which any thread may call. Only {@link #flushHere} and {@link #close()} wait for an fsync. Records are
+ * #isFull()}, which any thread may call. Only {@link #flushInline} and {@link #close()} wait for an fsync. Records are
  * appended in atomic groups of one or more: recovery returns all of a group or none of it. An appended record is in
  * memory only; it is durable once {@link #durablePosition()} is greater than its position. The durable position is
  * always a group boundary.
@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  * <p>A failed write or fsync is fatal: {@link DurabilityListener#onFailed} is called once, every later append throws
  * {@link JournalFailedException}, and the durable position never advances again.
  */
-public interface Journal extends JournalSegment.References, AutoCloseable {
+public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable {
     /**
      * Starts a record at the tail. The caller writes exactly {@code length} bytes at {@link #claimOffset()} of the
      * returned buffer and then calls {@link #commit} before anything else. Never blocks.
@@ -57,7 +57,7 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
      *
      * @return whether all complete groups are now durable; if so, the listener is not notified
      */
-    boolean flushHere(DurabilityLevel level);
+    boolean flushInline(DurabilityLevel level);
 
     /** All records before this position have reached the level that they were flushed with. Any thread. */
     long durablePosition();
@@ -75,7 +75,7 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
      * replaced; this is false until its leadership is confirmed. Called in every duty cycle. After it returns false,
      * the durability listener is notified once delivery may resume.
      */
-    default boolean mayHandOut() {
+    default boolean mayDeliver() {
         return true;
     }
 
@@ -159,8 +159,8 @@ public interface Journal extends JournalSegment.References, AutoCloseable {
     boolean hasRoomFor(long length);
 
     /** The fsync latencies since the journal was opened; empty without a disk. */
-    default Durations syncTimes() {
-        return new Durations();
+    default DurationHistogram syncTimes() {
+        return new DurationHistogram();
     }
 
     /**

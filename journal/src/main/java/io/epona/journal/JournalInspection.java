@@ -1,7 +1,7 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.DirectoryDisk;
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.FileSystemDirectory;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.RecordFormat;
@@ -22,14 +22,14 @@ import java.util.Optional;
 public final class JournalInspection {
     private static final int LIST_ATTEMPTS = 10;
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final RecordView view = new RecordView();
     private List<SegmentHeader> segments;
     private String headlessFile;
     /** The end of the last record passed to the visitor. */
     private long nextPosition;
 
-    private JournalInspection(Disk disk) {
+    private JournalInspection(StorageDirectory disk) {
         this.disk = disk;
     }
 
@@ -40,10 +40,10 @@ public final class JournalInspection {
      * @throws JournalOpenException if there is no journal, or one of an unknown version
      */
     public static JournalInspection open(Path directory) throws IOException, JournalOpenException {
-        return open(new DirectoryDisk(directory));
+        return open(new FileSystemDirectory(directory));
     }
 
-    static JournalInspection open(Disk disk) throws IOException, JournalOpenException {
+    static JournalInspection open(StorageDirectory disk) throws IOException, JournalOpenException {
         JournalInspection inspection = new JournalInspection(disk);
         inspection.list();
         return inspection;
@@ -128,7 +128,7 @@ public final class JournalInspection {
      */
     public JournalEnd read(JournalVisitor visitor) throws IOException {
         nextPosition = segments.get(0).firstRecordPosition();
-        LogScan scan = scan(visitor);
+        RecoveryScan scan = scan(visitor);
         long start = nextPosition;
         while (true) {
             try {
@@ -158,8 +158,8 @@ public final class JournalInspection {
         return new CheckpointRecovery(disk, segments, handler).read().endPosition();
     }
 
-    private LogScan scan(JournalVisitor visitor) {
-        return new LogScan(disk, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
+    private RecoveryScan scan(JournalVisitor visitor) {
+        return new RecoveryScan(disk, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
     }
 
     /** @return the position at which to resume after segments were dropped during the read */
@@ -188,19 +188,19 @@ public final class JournalInspection {
         visitor.onBatch(batch, syncedPosition);
     }
 
-    private JournalEnd end(LogScan scan) {
+    private JournalEnd end(RecoveryScan scan) {
         long tornLength = scan.tornEnd() - scan.endPosition();
         int unusedSegments = segments.size() - 1 - scan.endSegment();
         return new JournalEnd(
                 segments.get(scan.endSegment()).fileName(),
                 scan.endPosition(),
-                scan.endsWithClaim() && tornLength == 0 && unusedSegments == 0,
+                scan.endsWithCloseMarker() && tornLength == 0 && unusedSegments == 0,
                 tornLength,
                 unusedSegments);
     }
 
     /** @return the position at which to resume reading */
-    private long passDamage(JournalCorruptException e, LogScan scan, JournalVisitor visitor) throws IOException {
+    private long passDamage(JournalCorruptException e, RecoveryScan scan, JournalVisitor visitor) throws IOException {
         int index = indexOf(e.position());
         SegmentHeader segment = segments.get(index);
         long limit = scan.recordLimit(index);
@@ -243,7 +243,7 @@ public final class JournalInspection {
     }
 
     /** Reports the valid records before the damage whose group is now incomplete. */
-    private void reportGroup(long from, long to, LogScan scan, JournalVisitor visitor) throws IOException {
+    private void reportGroup(long from, long to, RecoveryScan scan, JournalVisitor visitor) throws IOException {
         long position = from;
         for (int index = indexOf(from); index <= indexOf(to); index++) {
             SegmentHeader segment = segments.get(index);

@@ -1,7 +1,7 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.DirectoryDisk;
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.FileSystemDirectory;
+import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DirectoryLockedException;
 import io.epona.journal.segment.SegmentHeader;
@@ -20,7 +20,7 @@ final class JournalLocks {
         }
         try {
             if (!holdsSegments(directory)) {
-                new DirectoryEntries().create(directory);
+                new DurableFileOperations().create(directory);
             }
             return DirectoryLock.acquire(directory);
         } catch (DirectoryLockedException e) {
@@ -33,7 +33,7 @@ final class JournalLocks {
     /** Whether the directory contains a journal, in which case the directory itself is already durable. */
     private static boolean holdsSegments(Path directory) throws IOException {
         return Files.exists(directory)
-                && new DirectoryDisk(directory).list().stream().anyMatch(SegmentHeader::isFileName);
+                && new FileSystemDirectory(directory).list().stream().anyMatch(SegmentHeader::isFileName);
     }
 
     static void release(Closeable lock) throws JournalOpenException {

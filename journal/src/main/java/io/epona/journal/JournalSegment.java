@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.Closeable;
@@ -20,7 +20,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
     }
 
     /** The segments of a log and their reference counts: the part of a {@link Journal} that an offline audit needs, too. */
-    public interface References {
+    public interface SegmentReferences {
         /** Where the oldest segment starts. */
         long oldestPosition();
 
@@ -71,7 +71,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
      * fails; it never returns a record that was not there.
      */
     public static final class SegmentRecords implements Closeable {
-        private final Disk disk;
+        private final StorageDirectory disk;
         private final long journalId;
         private final JournalSegment segment;
         private final long end;
@@ -79,7 +79,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         private RecordScanner scanner;
         private DiskFile file;
 
-        SegmentRecords(Disk disk, long journalId, JournalSegment segment, long firstRecord, long end) {
+        SegmentRecords(StorageDirectory disk, long journalId, JournalSegment segment, long firstRecord, long end) {
             this.disk = disk;
             this.journalId = journalId;
             this.segment = segment;

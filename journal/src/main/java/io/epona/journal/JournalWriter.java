@@ -5,10 +5,10 @@ import io.epona.journal.segment.BatchSealer;
 import io.epona.journal.segment.PublishedPositions;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.WriteBuffer;
-import io.epona.journal.timing.Durations;
+import io.epona.journal.segment.JournalWriteBuffer;
+import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.FlightRecording;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import io.epona.journal.timing.SegmentChangeEvent;
 import io.epona.journal.timing.SyncEvent;
 import java.io.Closeable;
@@ -22,10 +22,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * Writes and syncs what the owner publishes, with group commit: everything pending, up to a size limit, forms one
  * batch, and what accumulates meanwhile forms the next.
  *
- * <p>The owner calls {@link #publish}, {@link #writeHere}, {@link #close} and the volatile getters. All other state
+ * <p>The owner calls {@link #publish}, {@link #writeInline}, {@link #close} and the volatile getters. All other state
  * belongs to the lock holder, which is the writer thread unless the owner writes inline. The thread parks when there is
  * nothing to write. Bytes before the published position belong to the writer, those after it to the owner; they
- * synchronize only through {@link WriteBuffer#next()} and the published position.
+ * synchronize only through {@link JournalWriteBuffer#next()} and the published position.
  */
 final class JournalWriter implements Runnable {
     /** An fsync up to this duration is done inline rather than by waking the writer thread. */
@@ -44,7 +44,7 @@ final class JournalWriter implements Runnable {
     private final SegmentPipeline pipeline;
     private final DurabilityListener listener;
     private final InstantSource clock;
-    private final Scheduling scheduling;
+    private final JournalThreading scheduling;
     private final BatchSealer sealer;
     private final long journalId;
 
@@ -59,7 +59,7 @@ final class JournalWriter implements Runnable {
     private volatile boolean isClosing;
     private volatile JournalFailedException failure;
 
-    private WriteBuffer head;
+    private JournalWriteBuffer head;
     private DiskFile file;
     private long segmentBase;
     /** The position of the next byte; differs from {@link #endPosition} between two segments. */
@@ -67,7 +67,7 @@ final class JournalWriter implements Runnable {
     /** End of the records written. */
     private long endPosition;
 
-    private boolean endsWithClaim;
+    private boolean endsWithCloseMarker;
     /**
      * The typical duration of a batch with and without fsync. Approximates the recent median, since one outlier says
      * little about the next batch.
@@ -76,15 +76,15 @@ final class JournalWriter implements Runnable {
 
     private long typicalWriteNs = QUICK_NS;
 
-    private final Durations syncTimes = new Durations();
+    private final DurationHistogram syncTimes = new DurationHistogram();
 
     JournalWriter(
             JournalConfig config,
             RecoveredLog log,
             SegmentPipeline pipeline,
-            WriteBuffer first,
+            JournalWriteBuffer first,
             DurabilityListener listener,
-            Scheduling scheduling) {
+            JournalThreading scheduling) {
         this.scheduling = scheduling;
         this.pipeline = pipeline;
         this.listener = listener;
@@ -94,7 +94,7 @@ final class JournalWriter implements Runnable {
         head = first;
         file = log.file();
         segmentBase = log.newest().basePosition();
-        endsWithClaim = log.endsWithClaim();
+        endsWithCloseMarker = log.endsWithCloseMarker();
         writePosition = log.endPosition();
         endPosition = writePosition;
         // An owner that exits without closing the journal is treated as having crashed.
@@ -146,7 +146,7 @@ final class JournalWriter implements Runnable {
      *
      * @return false if nothing was done
      */
-    boolean writeHere(long position, DurabilityLevel level) {
+    boolean writeInline(long position, DurabilityLevel level) {
         if (!writing.tryLock()) {
             return false;
         }
@@ -154,7 +154,7 @@ final class JournalWriter implements Runnable {
             boolean isSynced = level == DurabilityLevel.FSYNC || isSyncDue(position);
             long typicalNs = isSynced ? typicalSyncNs : typicalWriteNs;
             // A buffer boundary may be a segment boundary, and rolling can take long.
-            if (failure != null || typicalNs > QUICK_NS || head.next() != null || pipeline.isRetiring()) {
+            if (failure != null || typicalNs > QUICK_NS || head.next() != null || pipeline.hasBackgroundSyncs()) {
                 return false;
             }
             if (level == DurabilityLevel.FSYNC) {
@@ -185,7 +185,7 @@ final class JournalWriter implements Runnable {
         return syncTarget;
     }
 
-    Durations syncTimes() {
+    DurationHistogram syncTimes() {
         return syncTimes;
     }
 
@@ -230,7 +230,7 @@ final class JournalWriter implements Runnable {
                 writePublished();
             }
             if (failure == null) {
-                claimAll();
+                writeCloseMarker();
                 file.close();
                 pipeline.close();
             }
@@ -290,10 +290,10 @@ final class JournalWriter implements Runnable {
         long startNs = scheduling.nanoTime();
         long start = durablePosition;
         boolean isSynced = isSyncDue(target);
-        endsWithClaim &= writePosition == target;
+        endsWithCloseMarker &= writePosition == target;
         while (writePosition < target) {
             // Read the successor first: a buffer's end is final and visible only once it has one.
-            WriteBuffer next = head.next();
+            JournalWriteBuffer next = head.next();
             long limit = next == null ? target : Math.min(target, head.endPosition());
             if (limit > writePosition) {
                 write(limit, isSynced);
@@ -305,7 +305,7 @@ final class JournalWriter implements Runnable {
         }
         writtenNs = scheduling.nanoTime();
         if (isSynced) {
-            pipeline.awaitRetired();
+            pipeline.awaitBackgroundSyncs();
             // A failed force is never retried: the kernel may have dropped the dirty pages, and a second force could
             // report success for bytes that were lost.
             file.force();
@@ -347,7 +347,7 @@ final class JournalWriter implements Runnable {
     private void roll(boolean isSynced) throws IOException {
         SegmentChangeEvent event = FlightRecording.isOn() ? SegmentChangeEvent.begun() : null;
         if (isSynced) {
-            pipeline.awaitRetired();
+            pipeline.awaitBackgroundSyncs();
             file.force();
             pipeline.onSynced(endPosition, durablePosition);
         }
@@ -362,12 +362,12 @@ final class JournalWriter implements Runnable {
                 SegmentHeader.NO_FORMER));
         segmentBase = head.segmentBase();
         if (!isSynced) {
-            pipeline.settle(file);
+            pipeline.syncHeaderInBackground(file);
         }
         if (pipeline.syncedPosition() >= endPosition) {
             finished.close();
         } else {
-            pipeline.retire(finished, endPosition, durablePosition);
+            pipeline.syncAndCloseInBackground(finished, endPosition, durablePosition);
         }
         if (event != null) {
             event.end(SegmentHeader.fileName(segmentBase));
@@ -378,13 +378,13 @@ final class JournalWriter implements Runnable {
      * Ends the log with a batch record that declares everything before it synced, so that later damage is not mistaken
      * for a torn tail.
      */
-    private void claimAll() throws IOException {
-        if (!endsWithClaim) {
-            pipeline.awaitRetired();
+    private void writeCloseMarker() throws IOException {
+        if (!endsWithCloseMarker) {
+            pipeline.awaitBackgroundSyncs();
             if (pipeline.syncedPosition() < endPosition) {
                 file.force();
             }
-            ByteBuffer claim = sealer.sealClaim(endPosition, clock.millis());
+            ByteBuffer claim = sealer.sealCloseMarker(endPosition, clock.millis());
             file.write(endPosition - segmentBase, claim);
             file.force();
         }

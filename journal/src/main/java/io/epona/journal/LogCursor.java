@@ -2,12 +2,12 @@ package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.FileWindow;
-import io.epona.journal.segment.HotTail;
+import io.epona.journal.segment.LogTailCache;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.WriteBuffer;
+import io.epona.journal.segment.JournalWriteBuffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -18,7 +18,7 @@ final class LogCursor implements JournalCursor {
     private static final int WINDOW_LENGTH = 256 * 1024;
 
     private final SegmentCatalog catalog;
-    private final HotTail hotTail;
+    private final LogTailCache hotTail;
     private final RecordChecksum checksum;
     private final LongSupplier durablePosition;
     private final long limit;
@@ -31,7 +31,7 @@ final class LogCursor implements JournalCursor {
     /** @param durablePosition the limit for reads from files; later records are in memory */
     LogCursor(
             SegmentCatalog catalog,
-            HotTail hotTail,
+            LogTailCache hotTail,
             RecordChecksum checksum,
             LongSupplier durablePosition,
             long position,
@@ -58,7 +58,7 @@ final class LogCursor implements JournalCursor {
             if (segment < 0) {
                 return false;
             }
-            WriteBuffer buffer = hotTail.find(position);
+            JournalWriteBuffer buffer = hotTail.find(position);
             if (buffer != null) {
                 record.point(buffer.view(), buffer.offset(position), position);
             } else {

@@ -1,10 +1,10 @@
 package io.epona.journal;
 
-import io.epona.journal.segment.HotTail;
+import io.epona.journal.segment.LogTailCache;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.WriteBuffer;
+import io.epona.journal.segment.JournalWriteBuffer;
 import java.time.InstantSource;
 import org.agrona.MutableDirectBuffer;
 
@@ -17,11 +17,11 @@ import org.agrona.MutableDirectBuffer;
  * segment gets a segment that fits it.
  */
 final class RecordAppender {
-    private final HotTail hotTail;
+    private final LogTailCache hotTail;
     private final SegmentCatalog catalog;
     private final int segmentLength;
     private final InstantSource clock;
-    private WriteBuffer buffer;
+    private JournalWriteBuffer buffer;
     private long segmentBase;
     private int currentLength;
     private long segmentLimit;
@@ -33,7 +33,7 @@ final class RecordAppender {
     private int claimOffset;
 
     /** Continues a log at its end, which is within its newest segment. */
-    RecordAppender(JournalConfig config, HotTail hotTail, SegmentCatalog catalog, long endPosition) {
+    RecordAppender(JournalConfig config, LogTailCache hotTail, SegmentCatalog catalog, long endPosition) {
         this.hotTail = hotTail;
         this.catalog = catalog;
         segmentLength = config.segmentLength();
@@ -90,7 +90,7 @@ final class RecordAppender {
         }
     }
 
-    private WriteBuffer addBuffer(int length, long durablePosition) {
+    private JournalWriteBuffer addBuffer(int length, long durablePosition) {
         long createdMs = catalog.createdMs(catalog.count() - 1);
         return hotTail.add(segmentBase, currentLength, createdMs, appendPosition, length, durablePosition);
     }
@@ -102,7 +102,7 @@ final class RecordAppender {
     }
 
     /** The largest record body that fits into a segment of the configured size. */
-    int usualRoom() {
+    int maxBodyPerSegment() {
         return segmentLength - SegmentHeader.LENGTH - RecordFormat.BATCH_LENGTH - RecordFormat.HEADER_LENGTH;
     }
 

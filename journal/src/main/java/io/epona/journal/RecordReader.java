@@ -1,7 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.BlockCache;
+import io.epona.journal.segment.SegmentBlockCache;
 import io.epona.journal.segment.FileWindow;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
@@ -15,16 +15,16 @@ import org.agrona.DirectBuffer;
 /** Reads durable records from their files and verifies their checksums. Owner thread only. */
 final class RecordReader {
     private final SegmentCatalog catalog;
-    private final BlockCache cache;
+    private final SegmentBlockCache cache;
     private final RecordChecksum checksum;
     private final NioBuffer assembled = new NioBuffer();
     private ByteBuffer assembledBytes;
 
     RecordReader(SegmentCatalog catalog, int cacheLength, long journalId) {
         this.catalog = catalog;
-        cache = new BlockCache(catalog, cacheLength);
+        cache = new SegmentBlockCache(catalog, cacheLength);
         checksum = new RecordChecksum(journalId);
-        allocate(BlockCache.BLOCK_LENGTH);
+        allocate(SegmentBlockCache.BLOCK_LENGTH);
     }
 
     private void allocate(int length) {
@@ -59,7 +59,7 @@ final class RecordReader {
     }
 
     private void readFrom(int segment, long position, RecordView view, long durablePosition) throws IOException {
-        BlockCache.Block block = cache.get(segment, position, durablePosition);
+        SegmentBlockCache.Block block = cache.get(segment, position, durablePosition);
         int available = block.available(position);
         if (available >= RecordFormat.HEADER_LENGTH) {
             int length = checkedLength(block.view(), block.offset(position), segment, position);
@@ -74,7 +74,7 @@ final class RecordReader {
         if (length > assembledBytes.capacity()) {
             allocate(FileWindow.grownCapacity(assembledBytes.capacity(), length));
         }
-        if (length <= BlockCache.BLOCK_LENGTH) {
+        if (length <= SegmentBlockCache.BLOCK_LENGTH) {
             assemble(segment, position, length, durablePosition);
         } else {
             // Bypass the cache: this record would evict everything else.
@@ -89,7 +89,7 @@ final class RecordReader {
         int done = 0;
         while (done < length) {
             long at = position + done;
-            BlockCache.Block block = cache.get(segment, at, durablePosition);
+            SegmentBlockCache.Block block = cache.get(segment, at, durablePosition);
             int count = Math.min(length - done, block.available(at));
             if (count == 0) {
                 throw JournalFailedException.damage("segment ends within a record: segment="

@@ -107,8 +107,8 @@ final class RecordScanner {
      * Searches a range of unknown content for valid batch records, at every aligned position, and for the records that
      * follow them. Only candidates with the length of a batch record are verified, so the work is linear in the range.
      */
-    Remains search(long start, long limit) throws IOException {
-        long highestClaim = Remains.NO_CLAIM;
+    TailScanResult search(long start, long limit) throws IOException {
+        long highestClaim = TailScanResult.NO_CLAIM;
         long contentEnd = start;
         long validEnd = start;
         for (long at = start; at < limit; at += Long.BYTES) {
@@ -126,7 +126,7 @@ final class RecordScanner {
                 validEnd = at < validEnd ? validEnd : chainEnd(at, limit);
             }
         }
-        return new Remains(highestClaim, contentEnd, validEnd);
+        return new TailScanResult(highestClaim, contentEnd, validEnd);
     }
 
     /** The end of the consecutive valid records that start at a position. */
@@ -163,11 +163,11 @@ final class RecordScanner {
     /**
      * What was found after the end of the log.
      *
-     * @param highestClaim the highest synced position in a valid batch record, or {@link #NO_CLAIM}
+     * @param highestSynced the highest synced position in a valid batch record, or {@link #NO_CLAIM}
      * @param contentEnd the end of the last non-zero word
      * @param validEnd the end of the last valid record
      */
-    record Remains(long highestClaim, long contentEnd, long validEnd) {
+    record TailScanResult(long highestSynced, long contentEnd, long validEnd) {
         static final long NO_CLAIM = -1;
     }
 }

@@ -1,19 +1,19 @@
 package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.disk.DirectoryDisk;
+import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.DirectoryLock;
-import io.epona.journal.disk.Disk;
-import io.epona.journal.segment.HotTail;
+import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.segment.LogTailCache;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentCatalog;
-import io.epona.journal.segment.SegmentDrops;
+import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.WriteBuffer;
-import io.epona.journal.timing.Durations;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.segment.JournalWriteBuffer;
+import io.epona.journal.timing.DurationHistogram;
+import io.epona.journal.timing.JournalThreading;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,34 +32,34 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class SegmentJournal implements Journal {
     private final JournalConfig config;
-    private final HotTail hotTail;
+    private final LogTailCache hotTail;
     private final SegmentCatalog catalog;
     private final RecordAppender appender;
     private final RecordReader reader;
     private final JournalWriter writer;
     private final SegmentPipeline pipeline;
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final long journalId;
     private final long syncLatencyNs;
     private final Closeable lock;
-    private final Scheduling scheduling;
-    private final Queue<CheckpointTask.Chunk> checkpointChunks = new ConcurrentLinkedQueue<>();
-    private CheckpointTask checkpoint;
+    private final JournalThreading scheduling;
+    private final Queue<BackgroundCheckpointWriter.Chunk> checkpointChunks = new ConcurrentLinkedQueue<>();
+    private BackgroundCheckpointWriter checkpoint;
     private boolean isClosed;
 
     private SegmentJournal(
             JournalConfig config,
-            Disk disk,
+            StorageDirectory disk,
             RecoveredLog log,
             Closeable lock,
             DurabilityListener listener,
-            Scheduling scheduling) {
+            JournalThreading scheduling) {
         this.config = config;
         this.scheduling = scheduling;
         this.disk = disk;
         this.lock = lock;
         journalId = log.newest().journalId();
-        hotTail = new HotTail(config.writeBufferLength(), config.hotTailLength(), config.saturationLength());
+        hotTail = new LogTailCache(config.writeBufferLength(), config.hotTailLength(), config.saturationLength());
         catalog = new SegmentCatalog(disk);
         log.segments()
                 .forEach(segment -> catalog.add(
@@ -70,7 +70,7 @@ public final class SegmentJournal implements Journal {
                         segment.createdMs()));
         appender = new RecordAppender(config, hotTail, catalog, log.endPosition());
         reader = new RecordReader(catalog, config.readCacheLength(), journalId);
-        syncLatencyNs = new SyncProbe(disk).run(config.level());
+        syncLatencyNs = new FsyncLatencyProbe(disk).run(config.level());
         pipeline = new SegmentPipeline(disk, config, log, scheduling);
         writer = new JournalWriter(config, log, pipeline, hotTail.newest(), listener, scheduling);
         pipeline.start(writer::wake);
@@ -92,21 +92,21 @@ public final class SegmentJournal implements Journal {
     public static SegmentJournal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
         DirectoryLock lock = JournalLocks.acquire(config.directory());
-        return open(config, new DirectoryDisk(config.directory()), lock, onRecovered, listener, Scheduling.THREADED);
+        return open(config, new FileSystemDirectory(config.directory()), lock, onRecovered, listener, JournalThreading.THREADED);
     }
 
-    /** Opens a journal on any {@link Disk}. Closes the lock when the journal is closed or cannot be opened. */
+    /** Opens a journal on any {@link StorageDirectory}. Closes the lock when the journal is closed or cannot be opened. */
     static SegmentJournal open(
             JournalConfig config,
-            Disk disk,
+            StorageDirectory disk,
             Closeable lock,
             RecoveryHandler onRecovered,
             DurabilityListener listener,
-            Scheduling scheduling)
+            JournalThreading scheduling)
             throws JournalOpenException {
         boolean isOpen = false;
         try {
-            RecoveredLog log = new Recovery(disk, config, onRecovered).run();
+            RecoveredLog log = new JournalRecovery(disk, config, onRecovered).run();
             SegmentJournal journal = new SegmentJournal(config, disk, log, lock, listener, scheduling);
             isOpen = true;
             return journal;
@@ -196,13 +196,13 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
-    public boolean flushHere(DurabilityLevel level) {
+    public boolean flushInline(DurabilityLevel level) {
         long position = appender.completePosition();
         if (position == writer.publishedPosition() && isSyncAskedFor(position, level)) {
             return writer.durablePosition() == position;
         }
         appender.endBatch();
-        boolean isDurable = writer.writeHere(position, level);
+        boolean isDurable = writer.writeInline(position, level);
         if (!isDurable) {
             writer.publish(position, level);
         }
@@ -324,14 +324,14 @@ public final class SegmentJournal implements Journal {
     public void dropBefore(long position) {
         checkUsable();
         int count = catalog.countBefore(position);
-        List<SegmentDrops.Dropped> dropped = new ArrayList<>(count);
+        List<SegmentRecycler.DroppedSegment> dropped = new ArrayList<>(count);
         long nowNs = scheduling.nanoTime();
         for (int i = 0; i < count; i++) {
             if (catalog.referenceCount(i) != 0) {
                 throw new IllegalStateException("segment is retained: segment="
                         + SegmentHeader.fileName(catalog.base(i)) + " references=" + catalog.referenceCount(i));
             }
-            dropped.add(new SegmentDrops.Dropped(
+            dropped.add(new SegmentRecycler.DroppedSegment(
                     catalog.base(i), catalog.length(i), catalog.recordEnd(i), appendPosition(), nowNs));
         }
         if (count > 0) {
@@ -356,12 +356,12 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public boolean hasRoomFor(long length) {
-        return length <= appender.usualRoom()
+        return length <= appender.maxBodyPerSegment()
                 || pipeline.hasRoomFor(length + appendPosition() - writer.durablePosition());
     }
 
     @Override
-    public Durations syncTimes() {
+    public DurationHistogram syncTimes() {
         return writer.syncTimes();
     }
 
@@ -394,7 +394,7 @@ public final class SegmentJournal implements Journal {
         if (checkpoint != null && !checkpoint.isDone()) {
             throw new IllegalStateException("a checkpoint is being written: length=" + checkpoint.length());
         }
-        checkpoint = new CheckpointTask(
+        checkpoint = new BackgroundCheckpointWriter(
                 disk,
                 pipeline,
                 appender::appendPosition,
@@ -416,7 +416,7 @@ public final class SegmentJournal implements Journal {
             throw new IllegalArgumentException("position is outside the log: position=" + position + " oldestPosition="
                     + oldestPosition() + " appendPosition=" + appendPosition());
         }
-        WriteBuffer buffer = hotTail.find(position);
+        JournalWriteBuffer buffer = hotTail.find(position);
         if (buffer != null) {
             view.point(buffer.view(), buffer.offset(position), position);
         } else {

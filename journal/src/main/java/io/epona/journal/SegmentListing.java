@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.IOException;
@@ -13,11 +13,11 @@ final class SegmentListing {
     /** A header that is being overwritten may be read half old and half new. */
     private static final int READ_ATTEMPTS = 3;
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private String headlessFile;
     private SegmentHeader next;
 
-    SegmentListing(Disk disk) {
+    SegmentListing(StorageDirectory disk) {
         this.disk = disk;
     }
 
@@ -43,7 +43,7 @@ final class SegmentListing {
             // A file that was extended for a large first record is longer than its old header says.
             long limit = next.basePosition() + file.length();
             return scanner.find(start, limit) != 0
-                    || scanner.search(start, limit).highestClaim() != RecordScanner.Remains.NO_CLAIM;
+                    || scanner.search(start, limit).highestSynced() != RecordScanner.TailScanResult.NO_CLAIM;
         }
     }
 
@@ -137,11 +137,11 @@ final class SegmentListing {
             RecordScanner scanner = new RecordScanner(previous == null ? 0 : previous.journalId());
             scanner.open(file, base);
             long start = base + SegmentHeader.LENGTH;
-            RecordScanner.Remains remains = scanner.search(start, Math.max(start, base + file.length()));
+            RecordScanner.TailScanResult remains = scanner.search(start, Math.max(start, base + file.length()));
             // Without an earlier segment the journal's id is unknown, and no record can be checked.
             return previous == null
                     ? remains.contentEnd() > start
-                    : remains.highestClaim() != RecordScanner.Remains.NO_CLAIM;
+                    : remains.highestSynced() != RecordScanner.TailScanResult.NO_CLAIM;
         }
     }
 

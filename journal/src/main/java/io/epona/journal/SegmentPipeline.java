@@ -1,14 +1,14 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.BackgroundSyncs;
 import io.epona.journal.segment.RecoveredLog;
-import io.epona.journal.segment.SegmentDrops;
+import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.segment.SparePool;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.segment.SpareSegmentPool;
+import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * prepares the next segment and spare files, syncs finished segments that the writer did not, drops old ones, and
  * writes checkpoints. All steps are short, and those that the writer may wait for come first.
  *
- * <p>The writer calls {@link #begin}, {@link #settle}, {@link #retire}, {@link #awaitRetired}, {@link #onSynced} and
+ * <p>The writer calls {@link #begin}, {@link #syncHeaderInBackground}, {@link #syncAndCloseInBackground}, {@link #awaitBackgroundSyncs}, {@link #onSynced} and
  * {@link #onBatch}; any thread may call the others.
  */
 final class SegmentPipeline {
@@ -35,23 +35,23 @@ final class SegmentPipeline {
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Replaces the newest segment's base once its header is durable; no position is higher. */
-    private static final long SETTLED = Long.MAX_VALUE;
+    private static final long HEADER_DURABLE = Long.MAX_VALUE;
 
-    private final Disk disk;
-    private final Scheduling scheduling;
+    private final StorageDirectory disk;
+    private final JournalThreading scheduling;
     private final Thread thread = new Thread(this::run, "epona-journal-pipeline");
     private final LinkedBlockingDeque<Runnable> tasks = new LinkedBlockingDeque<>();
-    private final SparePool pool;
+    private final SpareSegmentPool pool;
     private final SegmentReserve reserve;
-    private final SegmentDrops drops;
-    private final NextSegment next;
+    private final SegmentRecycler drops;
+    private final NextSegmentPreparer next;
     private final BackgroundSyncs syncs;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
     private volatile long syncedPosition;
     private volatile long syncedGroupsPosition;
-    private volatile CheckpointTask checkpoint;
+    private volatile BackgroundCheckpointWriter checkpoint;
     private volatile long busyAtNs;
     /** Whether a task waits for a position to be synced, so that the writer has to wake this thread. */
     private volatile boolean hasWaiting;
@@ -59,7 +59,7 @@ final class SegmentPipeline {
     private volatile boolean hasEnded;
     private volatile State state = State.RUNNING;
     /** Base of the newest segment while its header may not be durable. */
-    private volatile long unsettledBase = SETTLED;
+    private volatile long unsyncedHeaderBase = HEADER_DURABLE;
 
     // Pipeline thread
     private final ArrayDeque<WaitingTask> waiting = new ArrayDeque<>();
@@ -73,16 +73,16 @@ final class SegmentPipeline {
     private record WaitingTask(long position, Runnable task) {}
 
     /** @param log the recovered log, which is synced */
-    SegmentPipeline(Disk disk, JournalConfig config, RecoveredLog log, Scheduling scheduling) {
+    SegmentPipeline(StorageDirectory disk, JournalConfig config, RecoveredLog log, JournalThreading scheduling) {
         this.disk = disk;
         this.scheduling = scheduling;
         syncedPosition = log.endPosition();
         syncedGroupsPosition = syncedPosition;
         syncs = new BackgroundSyncs(disk, scheduling, this::poll);
-        pool = new SparePool(log.spares());
+        pool = new SpareSegmentPool(log.spares());
         reserve = new SegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
-        next = new NextSegment(disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
-        drops = new SegmentDrops(
+        next = new NextSegmentPreparer(disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
+        drops = new SegmentRecycler(
                 disk, config.segmentLength(), config.spareSegments(), pool, this::requestSync, scheduling);
         busyAtNs = scheduling.nanoTime() - BUSY_NS;
         thread.setDaemon(true);
@@ -160,16 +160,16 @@ final class SegmentPipeline {
      */
     void onSynced(long position, long groupsPosition) {
         advanceSynced(position, groupsPosition);
-        if (position > unsettledBase) {
-            onSettled();
+        if (position > unsyncedHeaderBase) {
+            onHeaderDurable();
         }
         if (hasWaiting) {
             tasks.add(() -> {});
         }
     }
 
-    private void onSettled() {
-        unsettledBase = SETTLED;
+    private void onHeaderDurable() {
+        unsyncedHeaderBase = HEADER_DURABLE;
         next.allow();
     }
 
@@ -199,7 +199,7 @@ final class SegmentPipeline {
     }
 
     /** Owner thread: queues segments to be dropped, each once the log is synced up to its target. */
-    void drop(List<SegmentDrops.Dropped> segments) {
+    void drop(List<SegmentRecycler.DroppedSegment> segments) {
         hasWaiting = true;
         tasks.add(() -> segments.forEach(drops::add));
     }
@@ -211,7 +211,7 @@ final class SegmentPipeline {
     }
 
     /** Owner thread: registers a new checkpoint, which is aborted if the pipeline stops first. */
-    void begin(CheckpointTask newCheckpoint) {
+    void begin(BackgroundCheckpointWriter newCheckpoint) {
         checkpoint = newCheckpoint;
         if (hasEnded) {
             newCheckpoint.stop(new IOException("journal has failed"));
@@ -241,7 +241,7 @@ final class SegmentPipeline {
             }
             reserve.close();
             if (state == State.CLOSING) {
-                next.giveBack();
+                next.returnToPool();
             }
             if (checkpoint != null) {
                 checkpoint.stop(state == State.CLOSING ? null : new IOException("journal has failed"));
@@ -270,7 +270,7 @@ final class SegmentPipeline {
         // 1. The owner adds a task that drops segments.
         // 2. The writer finds no file for the next segment, and waits for one.
         // 3. This thread sees the writer wait, and only then looks for tasks: it finds that of step 1, or has done it.
-        SegmentHeader urgent = next.urgent();
+        SegmentHeader urgent = next.awaitedHeader();
         if (!tasks.isEmpty()) {
             return 0;
         }
@@ -285,7 +285,7 @@ final class SegmentPipeline {
 
     /** Whether background work should yield the disk. */
     private boolean isBusy() {
-        return next.urgent() == null && scheduling.nanoTime() - busyAtNs < BUSY_NS;
+        return next.awaitedHeader() == null && scheduling.nanoTime() - busyAtNs < BUSY_NS;
     }
 
     private long prepareNext() {
@@ -314,14 +314,14 @@ final class SegmentPipeline {
     /** Writer thread: starts the next segment. Its header is written, and is durable once the file is synced. */
     DiskFile begin(SegmentHeader header) throws IOException {
         DiskFile file = next.begin(header, scheduling.isThreaded() ? null : this::poll);
-        unsettledBase = header.basePosition();
+        unsyncedHeaderBase = header.basePosition();
         return file;
     }
 
     /** Writer thread: delegates the fsync of the newest segment's header, because the records after it need none. */
-    void settle(DiskFile file) {
+    void syncHeaderInBackground(DiskFile file) {
         syncs.addHeader(file);
-        tasks.addFirst(this::settleNewest);
+        tasks.addFirst(this::syncNewestHeader);
         if (hasEnded) {
             syncs.failAll();
         }
@@ -331,12 +331,12 @@ final class SegmentPipeline {
      * Pipeline thread: syncs the newest segment's header early, while the file holds little else. Only then can the
      * next segment be prepared, which follows immediately, before the writer needs it.
      */
-    private void settleNewest() {
-        syncs.syncHeader(this::onHeaderSynced, next::refuse);
+    private void syncNewestHeader() {
+        syncs.syncHeader(this::onHeaderSynced, next::failPermanently);
     }
 
     private void onHeaderSynced() {
-        onSettled();
+        onHeaderDurable();
         prepareNext();
     }
 
@@ -346,7 +346,7 @@ final class SegmentPipeline {
      * @param endPosition the end of its records
      * @param groupsPosition see {@link #onSynced}
      */
-    void retire(DiskFile file, long endPosition, long groupsPosition) throws IOException {
+    void syncAndCloseInBackground(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         syncs.addFinished(file, endPosition, groupsPosition);
         tasks.addFirst(this::syncOldest);
         if (hasEnded) {
@@ -360,17 +360,17 @@ final class SegmentPipeline {
      * unsynced segment.
      */
     private void syncOldest() {
-        settleNewest();
+        syncNewestHeader();
         syncs.syncOldest(this::advanceSynced);
     }
 
     /** Whether a background fsync is pending that an fsync of the newest segment must wait for. */
-    boolean isRetiring() {
+    boolean hasBackgroundSyncs() {
         return syncs.isPending();
     }
 
     /** Waits for the background fsyncs of finished segments and of the newest header. */
-    void awaitRetired() throws IOException {
+    void awaitBackgroundSyncs() throws IOException {
         syncs.awaitAll();
     }
 

@@ -75,7 +75,7 @@ public final class VolatileJournal implements Journal {
     }
 
     @Override
-    public boolean flushHere(DurabilityLevel level) {
+    public boolean flushInline(DurabilityLevel level) {
         flush(level);
         return true;
     }
@@ -199,7 +199,7 @@ public final class VolatileJournal implements Journal {
     /** Returns a writer that discards the checkpoint. */
     @Override
     public CheckpointWriter beginCheckpoint() {
-        return new NoCheckpoint();
+        return new DiscardingCheckpointWriter();
     }
 
     @Override

@@ -32,7 +32,7 @@ class CheckpointTest {
     /** Reads a checkpoint if there is one, and the records that follow. */
     private static final class Reading implements RecoveryHandler {
         private final List<ByteBuffer> blocks = new ArrayList<>();
-        private final List<Entry> records = new ArrayList<>();
+        private final List<ExpectedRecord> records = new ArrayList<>();
         private final boolean isAccepting;
         private boolean wasOffered;
 
@@ -54,13 +54,13 @@ class CheckpointTest {
 
         @Override
         public void onRecord(RecordView view) {
-            records.add(Entry.of(view));
+            records.add(ExpectedRecord.of(view));
         }
     }
 
     private static Reading recover(SimulatedDisk disk, boolean isAccepting) throws Exception {
         Reading reading = new Reading(isAccepting);
-        new Recovery(disk, TestJournal.config().build(), reading).run().file().close();
+        new JournalRecovery(disk, TestJournal.config().build(), reading).run().file().close();
         return reading;
     }
 
@@ -240,7 +240,7 @@ class CheckpointTest {
         assertIsIgnored(Arrays.copyOf(content, content.length + 8), test.appended, "longer");
     }
 
-    private void assertIsIgnored(byte[] content, List<Entry> expected, String what) throws Exception {
+    private void assertIsIgnored(byte[] content, List<ExpectedRecord> expected, String what) throws Exception {
         SimulatedDisk damaged = disk.copy();
         damaged.put(CheckpointFormat.FILE, content);
 

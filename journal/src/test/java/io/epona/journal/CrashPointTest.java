@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.RecoveredLog;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -38,7 +38,7 @@ class CrashPointTest {
         JournalConfig config =
                 TestJournal.config().level(level).spareSegments(1).build();
         disk.beforeEachChange(this::crash);
-        journal = SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), Scheduling.THREADED);
+        journal = SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), JournalThreading.THREADED);
         store.attach(journal);
 
         for (int cycle = 0; cycle < 40; cycle++) {
@@ -96,7 +96,7 @@ class CrashPointTest {
         ModelStore found = new ModelStore(true);
         try {
             SimulatedDisk after = disk.afterCrash(crash);
-            RecoveredLog log = new Recovery(after.copy(), TestJournal.config().build(), found).run();
+            RecoveredLog log = new JournalRecovery(after.copy(), TestJournal.config().build(), found).run();
             log.file().close();
             history.verify(log.endPosition(), confirmed, found.values);
             if (crashCount % CRASHES_PER_CONTINUATION == 0) {

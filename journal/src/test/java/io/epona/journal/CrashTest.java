@@ -37,8 +37,8 @@ class CrashTest {
 
     private static void crashOverAndOver(Random random, DurabilityLevel level) throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
-        List<Entry> durable = new ArrayList<>();
-        List<Entry> before = new ArrayList<>();
+        List<ExpectedRecord> durable = new ArrayList<>();
+        List<ExpectedRecord> before = new ArrayList<>();
         List<Long> groupEnds = new ArrayList<>(List.of(0L));
         for (int crash = 0; crash < CRASHES_PER_SEED; crash++) {
             AtomicLong durablePosition = new AtomicLong();
@@ -51,7 +51,7 @@ class CrashTest {
             journal[0] =
                     TestJournal.open(disk, TestJournal.config().level(level).build());
             assertIsPrefix(journal[0].recovered, before, durable, groupEnds);
-            List<Entry> recovered = List.copyOf(journal[0].recovered);
+            List<ExpectedRecord> recovered = List.copyOf(journal[0].recovered);
             appendGroups(journal[0], random, groupEnds);
             SimulatedDisk next = disk.image();
             journal[0].close();
@@ -78,20 +78,20 @@ class CrashTest {
             switch (random.nextInt(4)) {
                 case 0 -> journal.journal().flush(DurabilityLevel.FSYNC);
                 case 1 -> journal.flushAndAwait();
-                case 2 -> journal.journal().flushHere(DurabilityLevel.FSYNC);
+                case 2 -> journal.journal().flushInline(DurabilityLevel.FSYNC);
                 default -> {}
             }
         }
     }
 
     private static void assertIsPrefix(
-            List<Entry> recovered, List<Entry> before, List<Entry> durable, List<Long> groupEnds) {
+            List<ExpectedRecord> recovered, List<ExpectedRecord> before, List<ExpectedRecord> durable, List<Long> groupEnds) {
         assertTrue(recovered.size() <= before.size(), "more than was appended");
         assertEquals(before.subList(0, recovered.size()), recovered);
         assertTrue(
                 recovered.size() >= durable.size(), "lost: durable=" + durable.size() + " found=" + recovered.size());
         if (!recovered.isEmpty()) {
-            Entry last = recovered.get(recovered.size() - 1);
+            ExpectedRecord last = recovered.get(recovered.size() - 1);
             long end = last.position() + RecordFormat.recordLength(last.body().capacity());
             assertTrue(groupEnds.contains(end), "part of a group: end=" + end);
         }

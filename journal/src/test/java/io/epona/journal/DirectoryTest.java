@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SparePool;
+import io.epona.journal.segment.SpareSegmentPool;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class DirectoryTest {
 
     @Test
     void shouldRecoverWhatWasAppended() throws Exception {
-        List<Entry> expected;
+        List<ExpectedRecord> expected;
         try (TestJournal journal = TestJournal.open(config().build())) {
             for (int i = 0; i < 300; i++) {
                 journal.appendGroup(i * 3, 50);
@@ -45,7 +45,7 @@ class DirectoryTest {
         try (var files = Files.list(directory.resolve("journal"))) {
             assertTrue(files.allMatch(file -> file.toString().endsWith(".epj")
                     || file.toString().contains("journal.")
-                    || SparePool.isFileName(file.getFileName().toString())));
+                    || SpareSegmentPool.isFileName(file.getFileName().toString())));
         }
     }
 

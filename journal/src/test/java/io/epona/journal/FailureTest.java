@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -68,9 +68,9 @@ class FailureTest {
         await(() -> isSyncedHere(journal), "a sync on the owner's thread");
         disk.failNextForce(error);
         journal.appendGroup(100);
-        Entry last = journal.appended.get(journal.appended.size() - 1);
+        ExpectedRecord last = journal.appended.get(journal.appended.size() - 1);
 
-        assertFalse(journal.journal().flushHere(DurabilityLevel.FSYNC));
+        assertFalse(journal.journal().flushInline(DurabilityLevel.FSYNC));
 
         await(() -> journal.heardFailure != null, "failure");
         assertSame(error, journal.heardFailure.getCause());
@@ -81,7 +81,7 @@ class FailureTest {
 
     private static boolean isSyncedHere(TestJournal journal) {
         journal.appendGroup(1);
-        boolean isHere = journal.journal().flushHere(DurabilityLevel.FSYNC);
+        boolean isHere = journal.journal().flushInline(DurabilityLevel.FSYNC);
         if (!isHere) {
             journal.flushAndAwait();
         }
@@ -96,7 +96,7 @@ class FailureTest {
         journal.journal().flush(DurabilityLevel.FSYNC);
         await(() -> journal.heardFailure != null, "failure");
 
-        assertFalse(journal.journal().flushHere(DurabilityLevel.FSYNC));
+        assertFalse(journal.journal().flushInline(DurabilityLevel.FSYNC));
         journal.journal().flush(DurabilityLevel.OS);
         assertThrows(JournalFailedException.class, journal::close);
 
@@ -210,7 +210,7 @@ class FailureTest {
             }
         };
         SegmentJournal journal = SegmentJournal.open(
-                TestJournal.config().build(), disk, () -> {}, view -> {}, listener, Scheduling.THREADED);
+                TestJournal.config().build(), disk, () -> {}, view -> {}, listener, JournalThreading.THREADED);
         journal.claim(1, 0, 0);
         journal.commit(true);
         journal.flush(DurabilityLevel.FSYNC);

@@ -74,7 +74,7 @@ class GoldenFormatTest {
     @Test
     void shouldAppendToAVersion3Journal() throws Exception {
         SimulatedDisk disk = readVersion3();
-        List<Entry> all;
+        List<ExpectedRecord> all;
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(40_000);
             journal.appendGroup(40_000);
@@ -122,7 +122,7 @@ class GoldenFormatTest {
                 found.add(text(view.buffer(), view.offset(), view.length()));
             }
         };
-        new Recovery(disk, TestJournal.config().build(), handler).run().file().close();
+        new JournalRecovery(disk, TestJournal.config().build(), handler).run().file().close();
         assertEquals(List.of("first block", "second", "behind"), found);
     }
 

@@ -90,7 +90,7 @@ public final class JournalBenchmark {
             for (int i = 0; i < SYNC_COUNT; i++) {
                 long startNs = System.nanoTime();
                 long position = append(journal, RECORD_LENGTH, i);
-                boolean isDurable = isHere && journal.flushHere(DurabilityLevel.FSYNC);
+                boolean isDurable = isHere && journal.flushInline(DurabilityLevel.FSYNC);
                 if (!isHere) {
                     journal.flush(DurabilityLevel.FSYNC);
                 }

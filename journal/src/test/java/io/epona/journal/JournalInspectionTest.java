@@ -18,16 +18,16 @@ class JournalInspectionTest implements JournalVisitor {
     private static final String FIRST = SegmentHeader.fileName(0);
 
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final List<Entry> records = new ArrayList<>();
+    private final List<ExpectedRecord> records = new ArrayList<>();
     private final List<Long> batches = new ArrayList<>();
     private final List<JournalDamage> damages = new ArrayList<>();
-    private final List<Entry> severed = new ArrayList<>();
-    private final List<Entry> suspects = new ArrayList<>();
-    private List<Entry> written;
+    private final List<ExpectedRecord> severed = new ArrayList<>();
+    private final List<ExpectedRecord> suspects = new ArrayList<>();
+    private List<ExpectedRecord> written;
 
     @Override
     public void onRecord(RecordView view) {
-        records.add(Entry.of(view));
+        records.add(ExpectedRecord.of(view));
     }
 
     @Override
@@ -43,7 +43,7 @@ class JournalInspectionTest implements JournalVisitor {
 
     @Override
     public void onLost(RecordView view, boolean isIntact) {
-        (isIntact ? severed : suspects).add(Entry.of(view));
+        (isIntact ? severed : suspects).add(ExpectedRecord.of(view));
     }
 
     /** Groups of 1, 3, 1, 2 and 1 records in three batches; the long one pushes what follows into a second segment. */
@@ -72,8 +72,8 @@ class JournalInspectionTest implements JournalVisitor {
         disk.put(name, content);
     }
 
-    private List<Entry> without(int... indexes) {
-        List<Entry> rest = new ArrayList<>(written);
+    private List<ExpectedRecord> without(int... indexes) {
+        List<ExpectedRecord> rest = new ArrayList<>(written);
         Arrays.stream(indexes).mapToObj(written::get).forEach(rest::remove);
         return rest;
     }
@@ -195,8 +195,8 @@ class JournalInspectionTest implements JournalVisitor {
                 records.clear();
                 read();
                 assertEquals(
-                        records.stream().map(Entry::position).sorted().toList(),
-                        records.stream().map(Entry::position).toList());
+                        records.stream().map(ExpectedRecord::position).sorted().toList(),
+                        records.stream().map(ExpectedRecord::position).toList());
             }
             isDone.set(true);
             owner.join();

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.segment.SparePool;
+import io.epona.journal.segment.SpareSegmentPool;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class LongRecordTest {
     @ParameterizedTest
     @ValueSource(ints = {ROOM - 8, ROOM, ROOM + 1, ROOM + 4096, 200_000, 3_000_000})
     void shouldKeepARecordOfAnyLengthBetweenShortOnes(int length) throws Exception {
-        List<Entry> expected;
+        List<ExpectedRecord> expected;
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(10);
             journal.appendGroup(length);
@@ -58,7 +58,7 @@ class LongRecordTest {
             expected = journal.all();
         }
         assertEquals(expected, TestJournal.recover(disk));
-        assertTrue(JournalInspection.open(disk).read(new NoDamage()).isClosed());
+        assertTrue(JournalInspection.open(disk).read(new NoDamageListener()).isClosed());
     }
 
     @Test
@@ -87,19 +87,19 @@ class LongRecordTest {
         }
 
         assertTrue(disk.list().stream()
-                .filter(SparePool::isFileName)
+                .filter(SpareSegmentPool::isFileName)
                 .allMatch(name -> disk.content(name).length == SEGMENT_LENGTH));
         assertEquals(1, TestJournal.recover(disk).size());
     }
 
     @Test
     void shouldSurviveChangesOfTheSegmentSize() throws Exception {
-        List<Entry> expected = List.of();
+        List<ExpectedRecord> expected = List.of();
         for (int length : new int[] {1024 * 1024, SEGMENT_LENGTH, 512 * 1024, SEGMENT_LENGTH}) {
             try (TestJournal journal = TestJournal.open(disk, withSegmentsOf(length))) {
                 assertEquals(expected, journal.recovered);
                 // Like compaction: rewrite an older record, whatever the current segment size is.
-                for (Entry entry : journal.recovered) {
+                for (ExpectedRecord entry : journal.recovered) {
                     journal.append(entry.body().array(), true);
                 }
                 journal.appendGroup(400_000);

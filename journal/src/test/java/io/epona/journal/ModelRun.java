@@ -3,7 +3,7 @@ package io.epona.journal;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.util.Random;
 
 /** Drives a {@link ModelStore} with random steps, and crashes and recovers it over and over. */
@@ -116,7 +116,7 @@ final class ModelRun {
                 .spareSegments(random.nextInt(4))
                 .build();
         SegmentJournal opened =
-                SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), Scheduling.THREADED);
+                SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), JournalThreading.THREADED);
         history.verify(opened.appendPosition(), confirmedPosition, store.values);
         history.reset(opened.appendPosition(), store.values);
         // Recovered records are synced before they are replayed.
@@ -176,7 +176,7 @@ final class ModelRun {
         DurabilityLevel level = random.nextBoolean() ? DurabilityLevel.FSYNC : DurabilityLevel.OS;
         history.flush(level);
         if (random.nextBoolean()) {
-            journal.flushHere(level);
+            journal.flushInline(level);
         } else {
             journal.flush(level);
         }

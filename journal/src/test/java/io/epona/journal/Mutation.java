@@ -89,7 +89,7 @@ final class Mutation {
         disk.put(CheckpointFormat.FILE, newCheckpoint);
         disk.limitTo(CAPACITY);
         try {
-            new Recovery(disk, TestJournal.config().build(), new Touching())
+            new JournalRecovery(disk, TestJournal.config().build(), new Touching())
                     .run()
                     .file()
                     .close();

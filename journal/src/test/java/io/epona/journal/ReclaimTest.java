@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.segment.SparePool;
+import io.epona.journal.segment.SpareSegmentPool;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,12 +35,12 @@ class ReclaimTest {
         }
     }
 
-    private static List<Entry> walk(TestJournal journal, long position, long limit) {
-        List<Entry> found = new ArrayList<>();
+    private static List<ExpectedRecord> walk(TestJournal journal, long position, long limit) {
+        List<ExpectedRecord> found = new ArrayList<>();
         RecordView view = new RecordView();
         JournalCursor cursor = journal.journal().cursor(position, limit);
         while (cursor.next(view)) {
-            found.add(Entry.of(view));
+            found.add(ExpectedRecord.of(view));
         }
         return found;
     }
@@ -121,7 +121,7 @@ class ReclaimTest {
     @EnumSource
     void shouldDropOldSegmentsOnceAllIsSynced(DurabilityLevel level) throws Exception {
         JournalConfig config = TestJournal.config().spareSegments(1).build();
-        List<Entry> rest;
+        List<ExpectedRecord> rest;
         try (TestJournal test = TestJournal.open(disk, config)) {
             SegmentJournal journal = test.journal();
             appendSegments(test, 4);
@@ -169,20 +169,20 @@ class ReclaimTest {
             await(() -> test.journal().pipeline().spareCount() == expected, "spares");
         }
         assertEquals(
-                expected, disk.list().stream().filter(SparePool::isFileName).count());
+                expected, disk.list().stream().filter(SpareSegmentPool::isFileName).count());
         TestJournal.open(disk, config).close();
-        assertTrue(disk.list().stream().filter(SparePool::isFileName).count() >= spareSegments);
+        assertTrue(disk.list().stream().filter(SpareSegmentPool::isFileName).count() >= spareSegments);
         JournalConfig longer = TestJournal.config().segmentLength(68 * 1024).build();
         // While the journal is open, a spare may be in the middle of becoming a segment.
         TestJournal.open(disk, longer).close();
         assertTrue(disk.list().stream()
-                .filter(SparePool::isFileName)
+                .filter(SpareSegmentPool::isFileName)
                 .allMatch(name -> disk.content(name).length == longer.segmentLength()));
     }
 
     @Test
     void shouldOverwriteRecycledSegmentsAndIgnoreTheirStaleRecords() throws Exception {
-        List<Entry> expected = List.of();
+        List<ExpectedRecord> expected = List.of();
         for (int round = 0; round < 8; round++) {
             try (TestJournal test = TestJournal.open(disk)) {
                 assertEquals(expected, test.recovered);
@@ -195,7 +195,7 @@ class ReclaimTest {
                 expected = test.all().stream().filter(e -> e.position() >= end).toList();
             }
             JournalInspection inspection = JournalInspection.open(disk);
-            JournalEnd end = inspection.read(new NoDamage());
+            JournalEnd end = inspection.read(new NoDamageListener());
             assertTrue(end.isClosed(), end::toString);
         }
         assertTrue(SegmentHeader.decode(header(newest())).isRecycled());
@@ -217,7 +217,7 @@ class ReclaimTest {
     void shouldSetAsideOnlyTheTornTailOfARecycledSegment() throws Exception {
         shouldOverwriteRecycledSegmentsAndIgnoreTheirStaleRecords();
         TestJournal test = TestJournal.open(disk);
-        List<Entry> recovered = List.copyOf(test.recovered);
+        List<ExpectedRecord> recovered = List.copyOf(test.recovered);
         test.appendGroup(300);
         test.appendGroup(400);
         test.flushAndAwait();
@@ -227,7 +227,7 @@ class ReclaimTest {
         byte[] content = torn.content(name);
         content[(int) (test.appended.get(0).position() % SEGMENT_LENGTH) + 40] ^= 1;
         torn.put(name, content);
-        JournalEnd end = JournalInspection.open(torn).read(new NoDamage());
+        JournalEnd end = JournalInspection.open(torn).read(new NoDamageListener());
         int expected = RecordFormat.recordLength(300) + RecordFormat.recordLength(400);
         assertEquals(expected, end.tornLength());
 
@@ -247,10 +247,10 @@ class ReclaimTest {
     @Test
     void shouldLoseNothingSilentlyOnAnyBitFlipInARecycledJournal() throws Exception {
         shouldOverwriteRecycledSegmentsAndIgnoreTheirStaleRecords();
-        List<Entry> expected;
+        List<ExpectedRecord> expected;
         try (TestJournal test = TestJournal.open(disk)) {
             // Copy the records to the head, as relocation does, and drop the originals.
-            for (Entry entry : test.recovered) {
+            for (ExpectedRecord entry : test.recovered) {
                 test.append(java.util.Arrays.copyOf(entry.body().array(), 500), true);
             }
             test.flushAndAwait();
@@ -316,7 +316,7 @@ class ReclaimTest {
             test.appendGroup(5);
 
             assertEquals(test.appended, walk(test, 0, test.journal().appendPosition()));
-            Entry middle = test.appended.get(100);
+            ExpectedRecord middle = test.appended.get(100);
             assertEquals(test.appended.subList(0, 100), walk(test, 0, middle.position()));
             assertEquals(
                     test.appended.subList(100, test.appended.size()),
@@ -340,7 +340,7 @@ class ReclaimTest {
             cursor.skipDamage();
 
             assertTrue(cursor.next(view));
-            Entry first = test.appended.stream()
+            ExpectedRecord first = test.appended.stream()
                     .filter(entry -> entry.position() >= SEGMENT_LENGTH)
                     .findFirst()
                     .orElseThrow();
@@ -356,7 +356,7 @@ class ReclaimTest {
             test.flushAndAwait();
             // Evicts the earlier records from memory.
             test.appendGroup(1);
-            Entry damaged = test.appended.get(1);
+            ExpectedRecord damaged = test.appended.get(1);
             disk.open(SegmentHeader.fileName(0)).write(damaged.position() + 50, java.nio.ByteBuffer.allocate(8));
 
             JournalCursor cursor = test.journal().cursor(0, SEGMENT_LENGTH);

@@ -28,7 +28,7 @@ class SealedBatchTest {
 
     private static void run(Random random) throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
-        List<Entry> expected = new ArrayList<>();
+        List<ExpectedRecord> expected = new ArrayList<>();
         for (int life = 0; life < 3; life++) {
             TestJournal test = TestJournal.open(disk);
             assertEquals(expected, test.recovered, "life " + life);

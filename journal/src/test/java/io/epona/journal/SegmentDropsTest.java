@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SegmentDrops;
+import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.segment.SparePool;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.segment.SpareSegmentPool;
+import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +22,9 @@ class SegmentDropsTest {
     private static final long END = Long.MAX_VALUE;
 
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final SparePool pool = new SparePool(List.of());
-    private final SegmentDrops drops =
-            new SegmentDrops(disk, SEGMENT_LENGTH, 1, pool, position -> {}, Scheduling.THREADED);
+    private final SpareSegmentPool pool = new SpareSegmentPool(List.of());
+    private final SegmentRecycler drops =
+            new SegmentRecycler(disk, SEGMENT_LENGTH, 1, pool, position -> {}, JournalThreading.THREADED);
 
     @BeforeEach
     void drop() throws IOException {
@@ -36,11 +36,11 @@ class SegmentDropsTest {
     private void drop(int index, long atNs) throws IOException {
         long base = (long) index * SEGMENT_LENGTH;
         disk.open(SegmentHeader.fileName(base)).close();
-        drops.add(new SegmentDrops.Dropped(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
+        drops.add(new SegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
     }
 
     private long segmentCount() {
-        return disk.list().stream().filter(name -> !SparePool.isFileName(name)).count();
+        return disk.list().stream().filter(name -> !SpareSegmentPool.isFileName(name)).count();
     }
 
     @Test
@@ -68,8 +68,8 @@ class SegmentDropsTest {
 
     @Test
     void shouldDeleteSegmentsNotRecycledInTime() throws IOException {
-        SegmentDrops late = new SegmentDrops(disk, SEGMENT_LENGTH, 0, pool, position -> {}, Scheduling.THREADED);
-        late.add(new SegmentDrops.Dropped(
+        SegmentRecycler late = new SegmentRecycler(disk, SEGMENT_LENGTH, 0, pool, position -> {}, JournalThreading.THREADED);
+        late.add(new SegmentRecycler.DroppedSegment(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
 
         assertEquals(SegmentReserve.NOTHING_TO_DO, late.step(END, false));

@@ -22,14 +22,14 @@ class SegmentJournalTest {
     @EnumSource
     void shouldRecoverWhatWasAppended(DurabilityLevel level) throws Exception {
         JournalConfig config = TestJournal.config().level(level).build();
-        List<Entry> expected;
+        List<ExpectedRecord> expected;
         try (TestJournal journal = TestJournal.open(disk, config)) {
             for (int i = 0; i < 600; i++) {
                 journal.appendGroup(i, 0, i / 2);
                 if (i % 7 == 0) {
                     journal.journal().flush(DurabilityLevel.FSYNC);
                 } else if (i % 5 == 0) {
-                    journal.journal().flushHere(DurabilityLevel.FSYNC);
+                    journal.journal().flushInline(DurabilityLevel.FSYNC);
                 }
             }
             expected = journal.all();
@@ -67,11 +67,11 @@ class SegmentJournalTest {
     void shouldSyncOnTheThreadOfAWaitingOwner() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(10);
-            assertTrue(journal.journal().flushHere(DurabilityLevel.FSYNC));
+            assertTrue(journal.journal().flushInline(DurabilityLevel.FSYNC));
             long end = journal.journal().appendPosition();
             assertEquals(end, journal.journal().durablePosition());
             assertTrue(journal.heardPosition < end, "nobody else needs to be told");
-            assertTrue(journal.journal().flushHere(DurabilityLevel.FSYNC), "there is nothing to do");
+            assertTrue(journal.journal().flushInline(DurabilityLevel.FSYNC), "there is nothing to do");
 
             journal.appendGroup(20);
             journal.journal().flush(DurabilityLevel.FSYNC);
@@ -96,7 +96,7 @@ class SegmentJournalTest {
 
     @Test
     void shouldRecoverAGroupLargerThanASegment() throws Exception {
-        List<Entry> expected;
+        List<ExpectedRecord> expected;
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(8);
             journal.appendGroup(40_000, 40_000, 1, 40_000, 3);
@@ -186,7 +186,7 @@ class SegmentJournalTest {
                 journal.appendGroup(3_000);
                 journal.flushAndAwait();
                 if (i >= 3) {
-                    Entry entry = journal.appended.get(i - 3);
+                    ExpectedRecord entry = journal.appended.get(i - 3);
                     assertEquals(entry, journal.read(entry.position()));
                 }
             }
@@ -207,7 +207,7 @@ class SegmentJournalTest {
                 if (random.nextBoolean()) {
                     journal.journal().flush(DurabilityLevel.FSYNC);
                 }
-                Entry entry = journal.appended.get(random.nextInt(journal.appended.size()));
+                ExpectedRecord entry = journal.appended.get(random.nextInt(journal.appended.size()));
                 assertEquals(entry, journal.read(entry.position()), () -> "seed=" + seed);
             }
         }
@@ -222,14 +222,14 @@ class SegmentJournalTest {
             }
             journal.flushAndAwait();
             for (int i = 0; i < 100; i++) {
-                Entry entry = journal.appended.get(journal.appended.size() - 8);
+                ExpectedRecord entry = journal.appended.get(journal.appended.size() - 8);
                 RecordView view = new RecordView();
                 journal.journal().read(entry.position(), view);
 
                 // Several copies, so that the source buffer is evicted in the meantime.
                 for (int copies = 0; copies < 1 + i % 10; copies++) {
                     journal.append(entry.body().array(), true);
-                    assertEquals(entry, Entry.of(view));
+                    assertEquals(entry, ExpectedRecord.of(view));
                 }
 
                 journal.flushAndAwait();
@@ -240,7 +240,7 @@ class SegmentJournalTest {
 
     @Test
     void shouldRefuseToReadWhereNoRecordStarts() throws Exception {
-        List<Entry> entries;
+        List<ExpectedRecord> entries;
         try (TestJournal journal = TestJournal.open(disk)) {
             journal.appendGroup(100);
             journal.appendGroup(100);

@@ -3,9 +3,9 @@ package io.epona.journal;
 import static io.epona.journal.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.RecordFormat;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +17,8 @@ import org.agrona.MutableDirectBuffer;
 public final class TestJournal implements AutoCloseable, DurabilityListener {
     public static final int SEGMENT_LENGTH = 64 * 1024;
 
-    final List<Entry> recovered = new ArrayList<>();
-    final List<Entry> appended = new ArrayList<>();
+    final List<ExpectedRecord> recovered = new ArrayList<>();
+    final List<ExpectedRecord> appended = new ArrayList<>();
     volatile long heardPosition;
     volatile Throwable heardFailure;
     private SegmentJournal journal;
@@ -31,27 +31,27 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
                 .readCacheLength(256 * 1024);
     }
 
-    static TestJournal open(Disk disk) throws JournalOpenException {
+    static TestJournal open(StorageDirectory disk) throws JournalOpenException {
         return open(disk, config().build());
     }
 
-    static TestJournal open(Disk disk, JournalConfig config) throws JournalOpenException {
+    static TestJournal open(StorageDirectory disk, JournalConfig config) throws JournalOpenException {
         TestJournal test = new TestJournal();
         test.journal = SegmentJournal.open(
-                config, disk, () -> {}, view -> test.recovered.add(Entry.of(view)), test, Scheduling.THREADED);
+                config, disk, () -> {}, view -> test.recovered.add(ExpectedRecord.of(view)), test, JournalThreading.THREADED);
         return test;
     }
 
     static TestJournal open(JournalConfig config) throws JournalOpenException {
         TestJournal test = new TestJournal();
-        test.journal = SegmentJournal.open(config, view -> test.recovered.add(Entry.of(view)), test);
+        test.journal = SegmentJournal.open(config, view -> test.recovered.add(ExpectedRecord.of(view)), test);
         return test;
     }
 
     /** Returns what recovery finds on a disk, without starting a journal. */
-    static List<Entry> recover(Disk disk) throws Exception {
-        List<Entry> found = new ArrayList<>();
-        new Recovery(disk, config().build(), view -> found.add(Entry.of(view)))
+    static List<ExpectedRecord> recover(StorageDirectory disk) throws Exception {
+        List<ExpectedRecord> found = new ArrayList<>();
+        new JournalRecovery(disk, config().build(), view -> found.add(ExpectedRecord.of(view)))
                 .run()
                 .file()
                 .close();
@@ -68,7 +68,7 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
         MutableDirectBuffer buffer = journal.claim(type, version, body.length);
         buffer.putBytes(journal.claimOffset(), body);
         long position = journal.commit(endsGroup);
-        appended.add(new Entry(position, type, version, ByteBuffer.wrap(body)));
+        appended.add(new ExpectedRecord(position, type, version, ByteBuffer.wrap(body)));
         return position;
     }
 
@@ -93,10 +93,10 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
         }
     }
 
-    Entry read(long position) {
+    ExpectedRecord read(long position) {
         RecordView view = new RecordView();
         journal.read(position, view);
-        return Entry.of(view);
+        return ExpectedRecord.of(view);
     }
 
     void assertReadsAll() {
@@ -105,8 +105,8 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     }
 
     /** All that was recovered and appended, in order. */
-    List<Entry> all() {
-        List<Entry> all = new ArrayList<>(recovered);
+    List<ExpectedRecord> all() {
+        List<ExpectedRecord> all = new ArrayList<>(recovered);
         all.addAll(appended);
         return all;
     }

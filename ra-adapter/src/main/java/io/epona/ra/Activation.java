@@ -1,7 +1,7 @@
 package io.epona.ra;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.transport.BareThreads;
+import io.epona.protocol.transport.IsolatedThreads;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.XAConnection;
@@ -98,7 +98,7 @@ final class Activation {
     }
 
     private void run(Runnable task) {
-        Thread thread = BareThreads.newThread(task, "epona-bean " + name);
+        Thread thread = IsolatedThreads.newThread(task, "epona-bean " + name);
         thread.setContextClassLoader(context);
         thread.start();
     }

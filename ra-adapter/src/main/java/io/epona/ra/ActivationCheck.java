@@ -1,6 +1,6 @@
 package io.epona.ra;
 
-import io.epona.protocol.Nearest;
+import io.epona.protocol.SpellingSuggestion;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
 import jakarta.resource.spi.InvalidPropertyException;
@@ -56,7 +56,7 @@ final class ActivationCheck {
         for (String name : bean.properties()) {
             if (!known.contains(name) && !VendorProperties.isIgnored(name) && !isSetIgnoringCase(spec, name)) {
                 throw new InvalidPropertyException("no such activation property: property=" + name + " nearest="
-                        + Nearest.to(name, known.stream()));
+                        + SpellingSuggestion.closest(name, known.stream()));
             }
         }
         List<String> ignored =
@@ -105,7 +105,7 @@ final class ActivationCheck {
     private static void requireOneOf(String property, String value, String... allowed) throws InvalidPropertyException {
         if (value != null && Arrays.stream(allowed).noneMatch(constant -> is(value, constant))) {
             throw new InvalidPropertyException("activation property not allowed: property=" + property + " value="
-                    + value + " nearest=" + Nearest.to(value, Arrays.stream(allowed)));
+                    + value + " nearest=" + SpellingSuggestion.closest(value, Arrays.stream(allowed)));
         }
     }
 

@@ -347,7 +347,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         shareSubscriptions = newShareSubscriptions;
     }
 
-    /** Open MQ's property: {@code Cluster} shares a subscription named after the bean, {@code Instance} does not. */
+    /** Open MQ's property: {@code ProcessCluster} shares a subscription named after the bean, {@code Instance} does not. */
     public String getSubscriptionScope() {
         return subscriptionScope;
     }

@@ -1,6 +1,6 @@
 package io.epona.ra;
 
-import io.epona.demo.appserver.ServerDemoSettings;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.server.cli.EponaCli;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class AnswerFigures {
         String instances = Files.readString(figures.resolve("instances.cli"));
         try (AnswerServer server = new AnswerServer(Path.of(arguments[0]).toAbsolutePath(), provider)) {
             server.start(
-                    ServerDemoSettings.wildFly(EponaCli.class),
+                    ApplicationServerDemoSettings.wildFly(EponaCli.class),
                     descriptor,
                     provider.equals("epona") ? POOL + instances : instances);
             Questions questions = server.questions();

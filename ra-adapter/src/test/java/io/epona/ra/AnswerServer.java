@@ -1,9 +1,9 @@
 package io.epona.ra;
 
-import io.epona.demo.appserver.JakartaServer;
-import io.epona.demo.appserver.ServerDemoSettings;
-import io.epona.perf.provider.Presets;
-import io.epona.perf.provider.Target;
+import io.epona.demo.appserver.ApplicationServer;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
+import io.epona.perf.provider.ProviderPresets;
+import io.epona.perf.provider.BenchmarkTarget;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.URI;
@@ -19,9 +19,9 @@ final class AnswerServer implements AutoCloseable {
 
     private final Path directory;
     private final String provider;
-    private final Target broker;
+    private final BenchmarkTarget broker;
     private final Questions questions;
-    private JakartaServer server;
+    private ApplicationServer server;
 
     /**
      * Starts the broker.
@@ -31,7 +31,7 @@ final class AnswerServer implements AutoCloseable {
     AnswerServer(Path directory, String provider) throws Exception {
         this.directory = directory;
         this.provider = provider;
-        broker = Target.start(Presets.named(provider), directory);
+        broker = BenchmarkTarget.start(ProviderPresets.named(provider), directory);
         questions = new Questions(broker.connector(false).connect());
     }
 
@@ -42,10 +42,10 @@ final class AnswerServer implements AutoCloseable {
      * @param descriptor the bean's
      * @param commands what configures the server further
      */
-    void start(ServerDemoSettings built, String descriptor, String commands) throws IOException, InterruptedException {
+    void start(ApplicationServerDemoSettings built, String descriptor, String commands) throws IOException, InterruptedException {
         String own =
                 Files.readString(RESOURCES.resolve(provider.equals("epona") ? "wildfly.cli" : "figures/artemis.cli"));
-        ServerDemoSettings settings = new ServerDemoSettings(
+        ApplicationServerDemoSettings settings = new ApplicationServerDemoSettings(
                 built.mainClass(),
                 built.home(),
                 Files.writeString(directory.resolve("configuration.cli"), own + commands),
@@ -54,7 +54,7 @@ final class AnswerServer implements AutoCloseable {
                 0);
         String url = broker.broker().orElseThrow().factory().url();
         int port = URI.create(url).getPort();
-        server = JakartaServer.of(built.home(), Files.createDirectory(directory.resolve("server")), port);
+        server = ApplicationServer.of(built.home(), Files.createDirectory(directory.resolve("server")), port);
         server.prepare(settings);
         server.start(url, List.of("-Dartemis.port=" + port));
     }

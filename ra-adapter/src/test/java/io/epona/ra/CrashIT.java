@@ -3,8 +3,8 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.appserver.ServerDemoSettings;
-import io.epona.demo.appserver.Shop;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,10 +27,10 @@ class CrashIT {
     @TempDir
     Path directory;
 
-    private ServerDemoSettings settings(String home, String file) throws IOException {
-        ServerDemoSettings plain = WildFlyIT.settings(home, file, ORDERS);
+    private ApplicationServerDemoSettings settings(String home, String file) throws IOException {
+        ApplicationServerDemoSettings plain = WildFlyIT.settings(home, file, ORDERS);
         String further = Files.readString(Path.of("src", "test", "resources", "crash", file));
-        return new ServerDemoSettings(
+        return new ApplicationServerDemoSettings(
                 plain.mainClass(),
                 plain.home(),
                 Files.writeString(directory.resolve(file), join(plain.configuration(), further)),
@@ -67,7 +67,7 @@ class CrashIT {
         boolean isFirst = step.equals("commit") || home.equals("epona.liberty");
         String where = "-Dcrash.directory=" + branches;
         StringWriter output = new StringWriter();
-        try (Shop shop = new Shop(settings(home, configuration))) {
+        try (OrderProcessingScenario shop = new OrderProcessingScenario(settings(home, configuration))) {
             shop.add(CrashArchives.adapter(directory));
             shop.startBroker();
             shop.prepare();

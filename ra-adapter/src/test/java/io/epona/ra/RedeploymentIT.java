@@ -3,9 +3,9 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.FreePort;
-import io.epona.demo.appserver.ServerDemoSettings;
-import io.epona.demo.appserver.Shop;
+import io.epona.demo.FreePortFinder;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -108,10 +108,10 @@ class RedeploymentIT {
 
     @Test
     void shouldHaveAsMuchAfterFiftyDeploymentsAsAfterTheFirst() throws Exception {
-        ServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
-        port = FreePort.find();
+        ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
+        port = FreePortFinder.find();
         StringWriter output = new StringWriter();
-        try (Shop shop = new Shop(settings)) {
+        try (OrderProcessingScenario shop = new OrderProcessingScenario(settings)) {
             shop.startBroker();
             shop.prepare();
             // Soft references would keep classes until memory is short.

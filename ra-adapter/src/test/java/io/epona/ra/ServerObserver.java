@@ -1,8 +1,8 @@
 package io.epona.ra;
 
-import io.epona.demo.FreePort;
-import io.epona.demo.appserver.ServerDemoSettings;
-import io.epona.demo.appserver.Shop;
+import io.epona.demo.FreePortFinder;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public final class ServerObserver {
             Pattern.compile("<network-listener(?=[^>]* protocol=\"admin-listener\")[^>]* port=\"(\\d+)\"");
 
     private Path configured;
-    private Shop shop;
+    private OrderProcessingScenario shop;
 
     void start(@Observes(precedence = 1) ManagerStarted event) throws IOException, InterruptedException {
         configured = Files.createTempFile("epona-server-", null);
@@ -36,9 +36,9 @@ public final class ServerObserver {
     }
 
     private void start() throws IOException, InterruptedException {
-        int port = FreePort.find();
-        int webPort = FreePort.find();
-        shop = new Shop(settings(webPort));
+        int port = FreePortFinder.find();
+        int webPort = FreePortFinder.find();
+        shop = new OrderProcessingScenario(settings(webPort));
         shop.startBroker();
         shop.prepare();
         shop.startServer("-Djboss.management.http.port=" + port, "-Djboss.http.port=" + webPort);
@@ -47,8 +47,8 @@ public final class ServerObserver {
         System.setProperty("epona.administration", administration(directory.resolve(DOMAIN), port));
     }
 
-    private ServerDemoSettings settings(int webPort) throws IOException {
-        ServerDemoSettings plain = WildFlyIT.settings(HOME, System.getProperty("epona.configuration"), 0);
+    private ApplicationServerDemoSettings settings(int webPort) throws IOException {
+        ApplicationServerDemoSettings plain = WildFlyIT.settings(HOME, System.getProperty("epona.configuration"), 0);
         Path file = plain.configuration();
         Path further = file.resolveSibling("arquillian").resolve(file.getFileName());
         if (!Files.exists(further)) {
@@ -56,7 +56,7 @@ public final class ServerObserver {
         }
         Files.writeString(
                 configured, CrashIT.join(file, Files.readString(further).replace("9080", Integer.toString(webPort))));
-        return new ServerDemoSettings(
+        return new ApplicationServerDemoSettings(
                 plain.mainClass(), plain.home(), configured, plain.adapter(), plain.application(), plain.orders());
     }
 

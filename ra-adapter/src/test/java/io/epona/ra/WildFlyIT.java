@@ -2,8 +2,8 @@ package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.appserver.ServerDemo;
-import io.epona.demo.appserver.ServerDemoSettings;
+import io.epona.demo.appserver.ApplicationServerDemo;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.server.cli.EponaCli;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,9 +20,9 @@ class WildFlyIT {
     }
 
     /** @param home the system property that says where the server is */
-    static ServerDemoSettings settings(String home, String configuration, int orders) {
+    static ApplicationServerDemoSettings settings(String home, String configuration, int orders) {
         String archives = System.getProperty("epona.archives");
-        return new ServerDemoSettings(
+        return new ApplicationServerDemoSettings(
                 EponaCli.class.getName(),
                 Path.of(System.getProperty(home)),
                 Path.of("src", "test", "resources", configuration).toAbsolutePath(),
@@ -32,13 +32,13 @@ class WildFlyIT {
     }
 
     static void run(String home, String configuration) throws Exception {
-        ServerDemoSettings settings = settings(home, configuration, ORDERS);
+        ApplicationServerDemoSettings settings = settings(home, configuration, ORDERS);
         StringWriter output = new StringWriter();
-        try (ServerDemo demo = new ServerDemo(settings, new PrintWriter(output))) {
+        try (ApplicationServerDemo demo = new ApplicationServerDemo(settings, new PrintWriter(output))) {
             boolean isClean = demo.run();
             System.out.print(output);
             assertTrue(isClean, output::toString);
-            long complaints = demo.complaintCount();
+            long complaints = demo.warningCount();
             System.out.println("warnings and errors in the server's log: " + complaints);
             assertTrue(complaints < ORDERS / 2, () -> "server complains of each order: count=" + complaints);
         }

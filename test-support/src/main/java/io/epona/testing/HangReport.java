@@ -28,13 +28,13 @@ final class HangReport {
             Path file = directory
                     .resolve("threads-" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet() + ".txt")
                     .toAbsolutePath();
-            Console.println("timed out: " + what + " threadDumps=" + file);
+            MavenConsole.println("timed out: " + what + " threadDumps=" + file);
             Files.writeString(file, "=== " + what + "\n" + ownThreads());
             for (ProcessHandle child : ChildProcesses.list()) {
                 dump(child, file);
             }
         } catch (IOException | JMException e) {
-            Console.println("thread dump failed: " + what + " cause=" + e);
+            MavenConsole.println("thread dump failed: " + what + " cause=" + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

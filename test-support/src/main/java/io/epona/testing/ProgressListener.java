@@ -36,7 +36,7 @@ public final class ProgressListener implements TestExecutionListener {
     public void testPlanExecutionStarted(TestPlan plan) {
         if (!isStarted) {
             isStarted = true;
-            Console.println("running tests: pid=" + ProcessHandle.current().pid());
+            MavenConsole.println("running tests: pid=" + ProcessHandle.current().pid());
         }
     }
 
@@ -48,7 +48,7 @@ public final class ProgressListener implements TestExecutionListener {
             startNs = nowNs;
             testCount = 0;
             reminder = timer.scheduleAtFixedRate(
-                    () -> Console.println(test.getDisplayName() + " still running after " + secondsSince(nowNs) + " s"),
+                    () -> MavenConsole.println(test.getDisplayName() + " still running after " + secondsSince(nowNs) + " s"),
                     REMINDER_S,
                     REMINDER_S,
                     TimeUnit.SECONDS);
@@ -58,7 +58,7 @@ public final class ProgressListener implements TestExecutionListener {
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
         String prefix = running == null ? "" : running.getDisplayName() + " ";
-        Console.println(prefix + "skipped: " + test.getLegacyReportingName() + ": " + reason);
+        MavenConsole.println(prefix + "skipped: " + test.getLegacyReportingName() + ": " + reason);
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class ProgressListener implements TestExecutionListener {
         }
         testCount += test.isTest() ? 1 : 0;
         if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-            Console.println(running.getDisplayName() + " FAILED: " + test.getLegacyReportingName());
+            MavenConsole.println(running.getDisplayName() + " FAILED: " + test.getLegacyReportingName());
         } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
             executionSkipped(
                     test, result.getThrowable().map(Throwable::getMessage).orElse("no reason given"));
@@ -78,7 +78,7 @@ public final class ProgressListener implements TestExecutionListener {
             reminder.cancel(false);
             long seconds = secondsSince(startNs);
             if (seconds >= SLOW_S) {
-                Console.println(test.getDisplayName() + " took " + seconds + " s: tests=" + testCount);
+                MavenConsole.println(test.getDisplayName() + " took " + seconds + " s: tests=" + testCount);
             }
         }
     }

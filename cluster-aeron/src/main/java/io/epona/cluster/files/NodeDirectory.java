@@ -1,13 +1,13 @@
 package io.epona.cluster.files;
 
-import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
 import io.epona.cluster.log.RaftLogFiles;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.DurableFileOperations;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -50,7 +50,7 @@ public final class NodeDirectory {
     private final Path journal;
     private final Path clusterDraft;
     private final Path journalDraft;
-    private final DirectoryEntries entries = new DirectoryEntries();
+    private final DurableFileOperations entries = new DurableFileOperations();
     private volatile NodeIdentity identity;
     private volatile ResyncReason reason;
 
@@ -66,7 +66,7 @@ public final class NodeDirectory {
     /** Keeps other nodes and {@code epona cluster detach} out, also while a resync has closed the journal. */
     public static Closeable lock(Path cluster) throws IOException {
         Path data = cluster.toAbsolutePath().getParent();
-        new DirectoryEntries().create(data);
+        new DurableFileOperations().create(data);
         FileChannel file = FileChannel.open(
                 data.resolve(cluster.getFileName() + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
@@ -158,14 +158,14 @@ public final class NodeDirectory {
     private void checkIdentity() throws IOException {
         if (identity.isCopy()) {
             throw new ResyncException(ResyncReason.RESTORED, "directory is a copy, which may be out of date");
-        } else if (identity.journalId() == HeldFile.NO_JOURNAL) {
+        } else if (identity.journalId() == ResyncFile.NO_JOURNAL) {
             return;
         }
-        long found = HeldFile.journalId(journal);
+        long found = ResyncFile.journalId(journal);
         try {
             JournalInspection.open(journal);
         } catch (JournalOpenException | NoSuchFileException e) {
-            if (e instanceof JournalCorruptException || found == HeldFile.NO_JOURNAL || found == HeldFile.UNREADABLE) {
+            if (e instanceof JournalCorruptException || found == ResyncFile.NO_JOURNAL || found == ResyncFile.UNREADABLE) {
                 throw new ResyncException(ResyncReason.JOURNAL_DAMAGED, e.getMessage(), e);
             }
         }
@@ -181,7 +181,7 @@ public final class NodeDirectory {
             Files.deleteIfExists(cluster.resolve(RESYNC));
             reason = null;
         }
-        identity = new NodeIdentity(node, HeldFile.NO_JOURNAL, identity.clusterId(), false);
+        identity = new NodeIdentity(node, ResyncFile.NO_JOURNAL, identity.clusterId(), false);
         identity.write(cluster);
         writeOwner();
     }
@@ -194,8 +194,8 @@ public final class NodeDirectory {
     /** Records the ids of the open journal and of its cluster, as far as they are new. */
     public synchronized void remember(long clusterId) throws IOException {
         if (reason == null
-                && (identity.journalId() == HeldFile.NO_JOURNAL || identity.clusterId() == 0 && clusterId != 0)) {
-            NodeIdentity next = new NodeIdentity(node, HeldFile.journalId(journal), clusterId, false);
+                && (identity.journalId() == ResyncFile.NO_JOURNAL || identity.clusterId() == 0 && clusterId != 0)) {
+            NodeIdentity next = new NodeIdentity(node, ResyncFile.journalId(journal), clusterId, false);
             next.write(cluster);
             identity = next;
         }
@@ -277,7 +277,7 @@ public final class NodeDirectory {
     }
 
     /** Where a file of the draft lies, by its name as of {@link NodeFile}. */
-    public Path draftPath(String name) {
+    public Path stagingPath(String name) {
         return name.startsWith(JOURNAL + "/")
                 ? journalDraft.resolve(name.substring(JOURNAL.length() + 1))
                 : clusterDraft.resolve(name);

@@ -1,6 +1,6 @@
 package io.epona.cluster.files;
 
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ record NodeIdentity(int node, long journalId, long clusterId, boolean isCopy) {
         Path draft = Files.writeString(directory.resolve(FILE_NAME + ".tmp"), "");
         String fields = "node=" + node + " journal=" + journalId + " cluster=" + clusterId + " inode=" + inode(draft);
         Files.writeString(draft, fields + " checksum=" + checksum(fields) + "\n");
-        new DirectoryEntries().replace(draft, directory.resolve(FILE_NAME));
+        new DurableFileOperations().replace(draft, directory.resolve(FILE_NAME));
     }
 
     private static String checksum(String fields) {

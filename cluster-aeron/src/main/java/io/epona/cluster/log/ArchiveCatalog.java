@@ -10,7 +10,7 @@ import io.aeron.archive.codecs.RecordingDescriptorHeaderEncoder;
 import io.aeron.archive.codecs.RecordingState;
 import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ final class ArchiveCatalog {
 
     private final Path archive;
     private final byte[] bytes;
-    private final Map<Long, Recording> recordings = new LinkedHashMap<>();
+    private final Map<Long, ArchiveRecording> recordings = new LinkedHashMap<>();
     private final Map<Long, Integer> offsets = new HashMap<>();
     private int end = CatalogHeaderDecoder.BLOCK_LENGTH;
     private long nextId;
@@ -58,7 +58,7 @@ final class ArchiveCatalog {
             throw new ResyncException(ResyncReason.RAFT_STATE_LOST, "catalog is damaged: file=" + FILE_NAME);
         }
         while (isEntryAt(end)) {
-            Recording recording = read(end);
+            ArchiveRecording recording = read(end);
             if (header(end).stateRaw() == RecordingState.VALID.value()) {
                 recordings.put(recording.id(), recording);
                 offsets.put(recording.id(), end);
@@ -76,7 +76,7 @@ final class ArchiveCatalog {
                 || (HEADER_LENGTH + length) % ALIGNMENT != 0) {
             return false;
         }
-        Recording recording = read(offset);
+        ArchiveRecording recording = read(offset);
         return recording.id() == nextId || recording.id() > nextId && recording.isIntact();
     }
 
@@ -88,20 +88,20 @@ final class ArchiveCatalog {
         return new RecordingDescriptorHeaderDecoder().wrap(new UnsafeBuffer(bytes), offset, HEADER_LENGTH, 0);
     }
 
-    private Recording read(int offset) {
+    private ArchiveRecording read(int offset) {
         byte[] entry = entry(offset);
         RecordingDescriptorDecoder fields = new RecordingDescriptorDecoder()
                 .wrap(new UnsafeBuffer(entry), 0, RecordingDescriptorDecoder.BLOCK_LENGTH, 0);
         // When Aeron closes a recording after a crash, it leaves the checksum of the open one.
         byte[] open = entry.clone();
-        encoder(open).stopPosition(Recording.OPEN).stopTimestamp(Recording.OPEN);
+        encoder(open).stopPosition(ArchiveRecording.OPEN).stopTimestamp(ArchiveRecording.OPEN);
         int expected = header(offset).checksum();
-        return new Recording(
+        return new ArchiveRecording(
                 archive,
                 fields.recordingId(),
                 fields.startPosition(),
                 fields.stopPosition(),
-                new Recording.Layout(
+                new ArchiveRecording.Layout(
                         fields.segmentFileLength(),
                         fields.termBufferLength(),
                         fields.initialTermId(),
@@ -125,11 +125,11 @@ final class ArchiveCatalog {
     }
 
     /** Empty if there is none, or its entry is damaged. */
-    Optional<Recording> find(long id) {
-        return Optional.ofNullable(recordings.get(id)).filter(Recording::isIntact);
+    Optional<ArchiveRecording> find(long id) {
+        return Optional.ofNullable(recordings.get(id)).filter(ArchiveRecording::isIntact);
     }
 
-    Collection<Recording> recordings() {
+    Collection<ArchiveRecording> recordings() {
         return recordings.values();
     }
 
@@ -138,13 +138,13 @@ final class ArchiveCatalog {
      *
      * @param stops gives the end of an open recording
      */
-    void repair(ToLongFunction<Recording> stops) throws IOException {
+    void repair(ToLongFunction<ArchiveRecording> stops) throws IOException {
         if (bytes.length == 0) {
             return;
         }
         byte[] before = bytes.clone();
-        for (Recording recording : recordings.values()) {
-            if (recording.stop() == Recording.OPEN) {
+        for (ArchiveRecording recording : recordings.values()) {
+            if (recording.stop() == ArchiveRecording.OPEN) {
                 int offset = offsets.get(recording.id());
                 byte[] entry = entry(offset);
                 encoder(entry).stopPosition(stops.applyAsLong(recording));
@@ -159,7 +159,7 @@ final class ArchiveCatalog {
         deleteOrphans();
         if (!Arrays.equals(before, bytes)) {
             Path draft = Files.write(archive.resolve(FILE_NAME + ".tmp"), bytes);
-            new DirectoryEntries().replace(draft, archive.resolve(FILE_NAME));
+            new DurableFileOperations().replace(draft, archive.resolve(FILE_NAME));
         }
     }
 

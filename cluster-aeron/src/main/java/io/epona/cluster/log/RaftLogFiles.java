@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftLogFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftLogFiles.class);
-    private static final FrameScan.Visitor IGNORE = (frame, end) -> {};
+    private static final RecordingFrameScanner.Visitor IGNORE = (frame, end) -> {};
     private static final int TERM_ENTRY_LENGTH = 64;
 
     /** The vote file has no checksum, and Aeron writes an entry on every node for each term that an election skips. */
@@ -42,7 +42,7 @@ public final class RaftLogFiles {
     /** Null without a term, as is the log. */
     private final RecordingLog.Entry lastTerm;
 
-    private final Recording log;
+    private final ArchiveRecording log;
 
     /**
      * What Aeron starts from.
@@ -50,7 +50,7 @@ public final class RaftLogFiles {
      * @param snapshots the positions of those that can be loaded, in ascending order
      * @param mtu that the log was created with, 0 if there is no log yet
      */
-    public record Recovered(LogExtent extent, List<Long> snapshots, int mtu) {}
+    public record Recovered(RaftLogExtent extent, List<Long> snapshots, int mtu) {}
 
     /** Reads the catalog, the terms and the vote in a node's cluster directory. */
     public RaftLogFiles(Path directory) throws IOException {
@@ -92,8 +92,8 @@ public final class RaftLogFiles {
     public static Map<Long, Long> closedLengths(Path directory) throws IOException {
         return new ArchiveCatalog(archive(directory))
                 .recordings().stream()
-                        .filter(recording -> recording.stop() != Recording.OPEN)
-                        .collect(Collectors.toMap(Recording::id, Recording::stop));
+                        .filter(recording -> recording.stop() != ArchiveRecording.OPEN)
+                        .collect(Collectors.toMap(ArchiveRecording::id, ArchiveRecording::stop));
     }
 
     /** A recording keeps the length of files that it was created with, whatever is configured now. */
@@ -152,7 +152,7 @@ public final class RaftLogFiles {
     private NavigableSet<Long> usableSnapshots() throws IOException {
         Map<Long, Integer> parts = new HashMap<>();
         for (RecordingLog.Entry entry : entries) {
-            Optional<Recording> part = catalog.find(entry.recordingId)
+            Optional<ArchiveRecording> part = catalog.find(entry.recordingId)
                     .filter(found -> entry.type == RecordingLog.ENTRY_TYPE_SNAPSHOT && found.id() != log.id());
             if (part.isPresent() && entry.logPosition >= log.start() && isComplete(part.get())) {
                 parts.merge(entry.logPosition, 1, Integer::sum);
@@ -163,28 +163,28 @@ public final class RaftLogFiles {
         return new TreeSet<>(parts.keySet());
     }
 
-    private static boolean isComplete(Recording snapshot) throws IOException {
-        return snapshot.stop() > 0 && new FrameScan(snapshot).run(0, snapshot.stop(), IGNORE) == snapshot.stop();
+    private static boolean isComplete(ArchiveRecording snapshot) throws IOException {
+        return snapshot.stop() > 0 && new RecordingFrameScanner(snapshot).run(0, snapshot.stop(), IGNORE) == snapshot.stop();
     }
 
     /** Finds the end of the log. Changes nothing. */
-    public LogExtent inspect() throws IOException {
+    public RaftLogExtent inspect() throws IOException {
         NavigableSet<Long> snapshots = log == null ? new TreeSet<>() : usableSnapshots();
-        return log == null ? LogExtent.EMPTY : scan(snapshots.isEmpty() ? log.start() : snapshots.last(), 0);
+        return log == null ? RaftLogExtent.EMPTY : scan(snapshots.isEmpty() ? log.start() : snapshots.last(), 0);
     }
 
     /** Checks all of a copy that was just made. Changes nothing. */
-    public LogExtent verify() throws IOException {
+    public RaftLogExtent verify() throws IOException {
         if (log != null && log.start() > 0 && usableSnapshots().isEmpty()) {
             throw damage("no snapshot can be loaded");
         }
-        return log == null ? LogExtent.EMPTY : scan(log.start(), 0);
+        return log == null ? RaftLogExtent.EMPTY : scan(log.start(), 0);
     }
 
     /** @param committed a position that the log is known to have reached */
-    private LogExtent scan(long from, long committed) throws IOException {
-        FrameScan scan = new FrameScan(log);
-        boolean isOpen = log.stop() == Recording.OPEN;
+    private RaftLogExtent scan(long from, long committed) throws IOException {
+        RecordingFrameScanner scan = new RecordingFrameScanner(log);
+        boolean isOpen = log.stop() == ArchiveRecording.OPEN;
         long end = scan.run(from, isOpen ? Long.MAX_VALUE : log.stop(), IGNORE);
         // After a truncation a term ends before its base.
         long termBase = lastTerm.logPosition < 0
@@ -195,7 +195,7 @@ public final class RaftLogFiles {
             throw damage("Raft log is damaged: position=" + end + " knownEnd=" + synced + " file="
                     + log.segment(log.segmentBase(end)));
         }
-        return new LogExtent(lastTermId(), log.start(), end);
+        return new RaftLogExtent(lastTermId(), log.start(), end);
     }
 
     /**
@@ -209,7 +209,7 @@ public final class RaftLogFiles {
             throw damage("Raft log lacks a term that the journal has: term=" + lastBatch.term() + " lastTerm="
                     + lastTermId());
         }
-        Recovered recovered = new Recovered(LogExtent.EMPTY, List.of(), 0);
+        Recovered recovered = new Recovered(RaftLogExtent.EMPTY, List.of(), 0);
         if (log != null) {
             NavigableSet<Long> snapshots = usableSnapshots().headSet(journalEnd, true);
             if (snapshots.isEmpty() && log.start() > 0) {
@@ -253,14 +253,14 @@ public final class RaftLogFiles {
     public long scrub(long limit, IntConsumer onProgress) throws IOException {
         return log == null
                 ? limit
-                : new FrameScan(log).run(log.start(), limit, (frame, end) -> onProgress.accept(frame.frameLength()));
+                : new RecordingFrameScanner(log).run(log.start(), limit, (frame, end) -> onProgress.accept(frame.frameLength()));
     }
 
     /** Reads the entries from a position on as far as they are valid, committed or not. */
-    public void replay(long from, LogEntries.Handler handler) throws IOException {
+    public void replay(long from, RaftEntryDecoder.Handler handler) throws IOException {
         if (log != null && from >= log.start()) {
-            long limit = log.stop() == Recording.OPEN ? Long.MAX_VALUE : log.stop();
-            new FrameScan(log).run(from, limit, new LogEntries(handler)::onFrame);
+            long limit = log.stop() == ArchiveRecording.OPEN ? Long.MAX_VALUE : log.stop();
+            new RecordingFrameScanner(log).run(from, limit, new RaftEntryDecoder(handler)::onFrame);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.epona.cluster.log;
 import io.aeron.cluster.NodeStateFile;
 import io.epona.broker.replica.ResyncException;
 import io.epona.broker.replica.ResyncReason;
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.DurableFileOperations;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ public final class VoteFile {
     /** Keeps the node from voting in this term and earlier ones. Creates the file if need be, and returns when it is durable. */
     public static void raise(Path directory, long term) throws IOException {
         Path agreement = RaftLogFiles.agreement(directory);
-        DirectoryEntries entries = new DirectoryEntries();
+        DurableFileOperations entries = new DurableFileOperations();
         if (!Files.exists(agreement.resolve(NodeStateFile.FILENAME))) {
             // Aeron would create it in place and not sync the directory: a power loss could take the first vote.
             Path draft = Files.createDirectories(directory.resolve("vote.tmp"));

@@ -1,6 +1,6 @@
 package io.epona.broker;
 
-import io.epona.broker.users.Rights;
+import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
@@ -50,12 +50,12 @@ record AccessFiles(Path users, Path rights, boolean isAnonymousAllowed) {
         }
     }
 
-    private Rights rightsOf(List<User> all) {
+    private PermissionRules rightsOf(List<User> all) {
         try {
-            Rights read = Rights.read(rights);
+            PermissionRules read = PermissionRules.read(rights);
             Set<String> roles =
                     all.stream().flatMap(user -> user.roles().stream()).collect(Collectors.toSet());
-            read.strangers(roles)
+            read.unknownRoles(roles)
                     .forEach(rule -> LOGGER.warn("rule names a role that no user has: file={} {}", rights, rule));
             return read;
         } catch (IOException e) {

@@ -11,7 +11,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.tls.ServerTls;
-import io.epona.protocol.transport.ThreadTraces;
+import io.epona.protocol.transport.NettyThreadLocals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public final class BrokerBuilder {
     private Path users;
     private Path rights;
     private Boolean isAnonymousAllowed;
-    private CoreSettings.Transactions transactions = CoreSettings.Transactions.DEFAULT;
+    private CoreSettings.XaSettings transactions = CoreSettings.XaSettings.DEFAULT;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
     private Replica replica;
@@ -100,11 +100,11 @@ public final class BrokerBuilder {
      * @throws BrokerStartException if the broker cannot start; its resources have then been released
      */
     public EponaBroker start() throws BrokerStartException {
-        boolean isBare = ThreadTraces.areNone();
+        boolean isBare = NettyThreadLocals.areNone();
         try {
             return startChecked();
         } finally {
-            ThreadTraces.clear(isBare);
+            NettyThreadLocals.clear(isBare);
         }
     }
 
@@ -249,7 +249,7 @@ public final class BrokerBuilder {
      * request another timeout. The default is five minutes.
      */
     public BrokerBuilder transactionTimeout(Duration timeout) {
-        transactions = new CoreSettings.Transactions(timeout.toMillis(), transactions.outcomeRetentionMs());
+        transactions = new CoreSettings.XaSettings(timeout.toMillis(), transactions.outcomeRetentionMs());
         return this;
     }
 
@@ -258,11 +258,11 @@ public final class BrokerBuilder {
      * hour. The record of a lost client's sends and commits is retained equally long, but for at least two minutes.
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
-        transactions = new CoreSettings.Transactions(transactions.timeoutMs(), retention.toMillis());
+        transactions = new CoreSettings.XaSettings(transactions.timeoutMs(), retention.toMillis());
         return this;
     }
 
-    CoreSettings.Transactions transactions() {
+    CoreSettings.XaSettings transactions() {
         return transactions;
     }
 

@@ -51,7 +51,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private void run() {
-        rehearse();
+        warmUp();
         try {
             while (serve()) {
                 LOGGER.info("node is a follower again");
@@ -66,7 +66,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** Warms up the broker's classes, so that applications do not wait for class loading during a failover. */
-    private static void rehearse() {
+    private static void warmUp() {
         try {
             EponaBroker.builder().inMemory().port(0).start().close();
         } catch (BrokerStartException e) {
@@ -118,7 +118,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Returns the cluster as this node sees it; empty if its {@link Agreement} provides no view. Never blocks. */
     public Optional<ClusterView> view() {
-        return replica.agreement().view();
+        return replica.consensus().view();
     }
 
     /** Returns the current users and permissions, also on a follower; empty if their files have never been valid. */
@@ -133,7 +133,7 @@ public final class BrokerNode implements AutoCloseable {
      * Returns the last committed batch of records that this node has. It is the same on all nodes of an idle cluster.
      */
     public Place place() {
-        return replica.place();
+        return replica.batchId();
     }
 
     /** Blocks until the node is closed or has failed. */

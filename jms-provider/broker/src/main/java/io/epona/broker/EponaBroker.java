@@ -3,7 +3,7 @@ package io.epona.broker;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.replica.HeldFile;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.store.UnsupportedFormatException;
@@ -21,7 +21,7 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
-import io.epona.protocol.transport.ThreadTraces;
+import io.epona.protocol.transport.NettyThreadLocals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ public final class EponaBroker implements AutoCloseable {
 
     private volatile Journal journal;
     /** Null if there is no users file. */
-    private volatile AccessReload access;
+    private volatile AccessFileReloader access;
 
     private int port;
     /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
@@ -105,17 +105,17 @@ public final class EponaBroker implements AutoCloseable {
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
             if (settings.isDurable()) {
-                core.indexIn(settings.journalConfig().directory());
+                core.openIndexes(settings.journalConfig().directory());
             }
             if (settings.replica() != null) {
                 core.limitFormatTo(settings.replica()::commonEffectsVersion);
-                core.attach(settings.replica().agreement());
+                core.attach(settings.replica().consensus());
             }
             if (access != null) {
                 access.start(core);
             }
             transport.start(core);
-            core.scrubAt(settings.scrubRate());
+            core.startScrubber(settings.scrubRate());
             if (access != null) {
                 access.catchUp();
             }
@@ -135,7 +135,7 @@ public final class EponaBroker implements AutoCloseable {
                             + e.getMessage(),
                     e);
         }
-        if (isOpenUnsaid(settings)) {
+        if (isUnintentionallyOpen(settings)) {
             LOGGER.warn(
                     "authentication is disabled, any client that reaches this address has all permissions: host={}."
                             + " Configure users, or set anonymous=true if this is intended",
@@ -160,7 +160,7 @@ public final class EponaBroker implements AutoCloseable {
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
         Path directory = settings.directory();
-        if (settings.isDurable() && settings.replica() == null && HeldFile.isOfClusterNode(directory)) {
+        if (settings.isDurable() && settings.replica() == null && ResyncFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
                     "this is the directory of a cluster node; start it with cluster.members, or convert it with"
@@ -177,7 +177,7 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */
-    static boolean isOpenUnsaid(BrokerBuilder settings) {
+    static boolean isUnintentionallyOpen(BrokerBuilder settings) {
         InetSocketAddress address = new InetSocketAddress(settings.host(), 0);
         boolean wantsCertificates = settings.tlsPort().isEmpty()
                 && settings.tls()
@@ -191,7 +191,7 @@ public final class EponaBroker implements AutoCloseable {
                 && !address.getAddress().isLoopbackAddress();
     }
 
-    private AccessReload openAccess() throws BrokerStartException {
+    private AccessFileReloader openAccess() throws BrokerStartException {
         Optional<Path> file = settings.users();
         if (file.isEmpty()) {
             if (settings.anonymous().equals(Optional.of(false))) {
@@ -210,7 +210,7 @@ public final class EponaBroker implements AutoCloseable {
                     file.get(),
                     settings.rights().orElse(null),
                     settings.anonymous().orElse(false));
-            return new AccessReload(files, transport);
+            return new AccessFileReloader(files, transport);
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
         }
@@ -317,7 +317,7 @@ public final class EponaBroker implements AutoCloseable {
         if (access == null) {
             throw new IllegalStateException("nothing to reload: broker has no users file");
         }
-        String problem = access.reload(AccessReload.BY_PROCESS);
+        String problem = access.reload(AccessFileReloader.BY_PROCESS);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
@@ -360,28 +360,28 @@ public final class EponaBroker implements AutoCloseable {
         }
         if (cause instanceof LeadershipLostException) {
             LOGGER.info("broker is stopping, this node is no longer the leader");
-            stopAside(ErrorCode.BROKER_CLOSING, "this node is no longer the leader");
+            stopAsync(ErrorCode.BROKER_CLOSING, "this node is no longer the leader");
         } else {
             LOGGER.error("broker failed and is stopping: cause={}", cause.toString(), cause);
-            stopAside(ErrorCode.JOURNAL_FAILED, "the broker failed");
+            stopAsync(ErrorCode.JOURNAL_FAILED, "the broker failed");
         }
     }
 
-    private void stopAside(ErrorCode code, String reason) {
+    private void stopAsync(ErrorCode code, String reason) {
         new Thread(() -> stop(code, reason), "epona-broker-stop").start();
     }
 
     /** Closes all connections, makes all data durable and releases the data directory. Idempotent. */
     @Override
     public void close() {
-        boolean isBare = ThreadTraces.areNone();
+        boolean isBare = NettyThreadLocals.areNone();
         try {
             stop(ErrorCode.BROKER_CLOSING, "the broker is being stopped");
             end.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            ThreadTraces.clear(isBare);
+            NettyThreadLocals.clear(isBare);
         }
     }
 

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users and permissions of a node while it is not the leader. Polls the files like {@link AccessReload}: a change
+ * The users and permissions of a node while it is not the leader. Polls the files like {@link AccessFileReloader}: a change
  * applies once the files are stable, and an invalid file changes nothing. Thread-safe.
  */
 final class NodeUsers implements AutoCloseable {
@@ -38,7 +38,7 @@ final class NodeUsers implements AutoCloseable {
                 file.get(), settings.rights().orElse(null), settings.anonymous().orElse(false));
         read(files);
         thread.scheduleWithFixedDelay(
-                () -> poll(files), AccessReload.LOOK_MS, AccessReload.LOOK_MS, TimeUnit.MILLISECONDS);
+                () -> poll(files), AccessFileReloader.POLL_MS, AccessFileReloader.POLL_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Empty if the files have never been valid. */

@@ -38,12 +38,12 @@ class ContainmentTest {
     };
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private DirectCore broker;
-    private DirectCore.Socket socket;
+    private SingleThreadedCore broker;
+    private SingleThreadedCore.Socket socket;
 
     @BeforeEach
     void start() throws Exception {
-        broker = new DirectCore();
+        broker = new SingleThreadedCore();
         socket = broker.connect("");
         socket.client().send(1, 1, false, "q", "kept").publish(1, 2, "t", "");
         socket.take();

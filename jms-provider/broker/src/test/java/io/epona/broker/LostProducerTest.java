@@ -3,11 +3,11 @@ package io.epona.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.Peer;
+import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.inbound.PeerHandler;
+import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
@@ -58,8 +58,8 @@ class LostProducerTest {
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                new CoreSettings.Transactions(1_000, retentionMs));
-        BrokerLoop loop = new BrokerLoop() {
+                new CoreSettings.XaSettings(1_000, retentionMs));
+        BrokerEventLoop loop = new BrokerEventLoop() {
             @Override
             public Timer schedule(long delayMs, Runnable task) {
                 scheduled.add(task);
@@ -99,11 +99,11 @@ class LostProducerTest {
     }
 
     /** The only client. Records the last sequence that the broker knows of its producer. */
-    private final class Client implements Peer {
+    private final class Client implements ClientSocket {
         private final NioBuffer in = NioBuffer.growable(1024);
         private final NioBuffer out = NioBuffer.growable(1024);
         private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-        private final PeerHandler handler = core.accept(this);
+        private final ClientSocketHandler handler = core.accept(this);
         private long lastSequence = -1;
 
         Client() {
@@ -178,7 +178,7 @@ class LostProducerTest {
         }
 
         @Override
-        public void admit() {
+        public void onHandshakeComplete() {
             // Frames of any length are accepted.
         }
 

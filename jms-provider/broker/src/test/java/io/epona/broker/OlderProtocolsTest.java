@@ -44,7 +44,7 @@ class OlderProtocolsTest {
         socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         WireClient client =
-                new WireClient(socket, new OlderFrames(socket.getOutputStream(), version), socket.getInputStream());
+                new WireClient(socket, new FrameDowngrader(socket.getOutputStream(), version), socket.getInputStream());
         WireClient.Frame welcome =
                 client.hello(version, id, false, "client-" + id, 10_000).read(WelcomeDecoder.TEMPLATE_ID);
         assertEquals(

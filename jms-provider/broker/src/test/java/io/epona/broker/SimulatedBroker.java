@@ -1,6 +1,6 @@
 package io.epona.broker;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /** The core with a simulated clock, event loop and disk. */
-final class SimulatedBroker implements BrokerLoop {
+final class SimulatedBroker implements BrokerEventLoop {
     static final int GRACE_MS = 100;
 
     /** So little memory that messages spill and transactions become large. */
@@ -53,7 +53,7 @@ final class SimulatedBroker implements BrokerLoop {
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT.with("#", PATIENT),
                 Users.none(),
-                new CoreSettings.Transactions(RETENTION_MS, RETENTION_MS));
+                new CoreSettings.XaSettings(RETENTION_MS, RETENTION_MS));
         core = new BrokerCore(settings, journal::recover, this, this::nowMs);
         core.start();
     }

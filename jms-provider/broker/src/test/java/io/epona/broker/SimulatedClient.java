@@ -47,9 +47,9 @@ final class SimulatedClient {
         this.id = id;
         clientId = random.nextBoolean() ? "" : "c" + id;
         sessions = List.of(
-                new SimulatedSession(this, 1, anySource(1), session -> new LocalScript(session, false)),
-                new SimulatedSession(this, 2, anySource(2), session -> new LocalScript(session, true)),
-                new SimulatedSession(this, 3, anySource(3), BranchScript::new));
+                new SimulatedSession(this, 1, anySource(1), session -> new LocalSessionScript(session, false)),
+                new SimulatedSession(this, 2, anySource(2), session -> new LocalSessionScript(session, true)),
+                new SimulatedSession(this, 3, anySource(3), XaSessionScript::new));
     }
 
     MessageLedger ledger() {

@@ -29,7 +29,7 @@ final class SimulatedSession {
     private final int number;
     private final Source source;
     private final long producerId;
-    private final Script script;
+    private final SessionScript script;
 
     private WireClient wire;
     private int answersAwaited;
@@ -43,7 +43,7 @@ final class SimulatedSession {
     /** A delivery, and by which acknowledgement, commit or branch it is settled; 0 for none. */
     private record Held(Copy message, long messageNumber, long settledBy) {}
 
-    SimulatedSession(SimulatedClient client, int number, Source source, Function<SimulatedSession, Script> script) {
+    SimulatedSession(SimulatedClient client, int number, Source source, Function<SimulatedSession, SessionScript> script) {
         this.client = client;
         this.random = client.random();
         this.number = number;
@@ -56,7 +56,7 @@ final class SimulatedSession {
         return client;
     }
 
-    Script script() {
+    SessionScript script() {
         return script;
     }
 

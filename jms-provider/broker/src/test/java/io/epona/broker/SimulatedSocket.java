@@ -1,7 +1,7 @@
 package io.epona.broker;
 
-import io.epona.broker.agent.Peer;
-import io.epona.broker.inbound.PeerHandler;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.buffer.NioBuffer;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,7 +13,7 @@ import java.util.Queue;
 import org.agrona.MutableDirectBuffer;
 
 /** A socket between a scripted client and the core. Frames arrive when the simulation says so, or never. */
-final class SimulatedSocket implements Peer {
+final class SimulatedSocket implements ClientSocket {
     /** Number of unread frames at which the broker stops sending to the client. */
     private static final int MAX_UNREAD = 20;
 
@@ -21,7 +21,7 @@ final class SimulatedSocket implements Peer {
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final Queue<byte[]> toBroker = new ArrayDeque<>();
     private final Queue<Sent> toClient = new ArrayDeque<>();
-    private PeerHandler handler;
+    private ClientSocketHandler handler;
     private boolean isClosed;
     private long receivedCount;
 
@@ -135,7 +135,7 @@ final class SimulatedSocket implements Peer {
     }
 
     @Override
-    public void admit() {
+    public void onHandshakeComplete() {
         // Frames of any length are accepted.
     }
 

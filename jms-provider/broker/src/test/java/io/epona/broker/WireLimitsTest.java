@@ -41,12 +41,12 @@ class WireLimitsTest {
     private static final int UNENCODABLE = Protocol.MAX_TEXT_LENGTH + 1;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private DirectCore broker;
-    private DirectCore.Socket socket;
+    private SingleThreadedCore broker;
+    private SingleThreadedCore.Socket socket;
 
     @BeforeEach
     void start() throws Exception {
-        broker = new DirectCore();
+        broker = new SingleThreadedCore();
         socket = broker.connect("c".repeat(Protocol.MAX_NAME_LENGTH));
     }
 
@@ -172,7 +172,7 @@ class WireLimitsTest {
                 new MessageHeaderDecoder().wrap(socket.take().get(0), 0).templateId());
     }
 
-    private void start(DirectCore.Socket client, int session, BranchStart kind, int formatId) {
+    private void start(SingleThreadedCore.Socket client, int session, BranchStart kind, int formatId) {
         NioBuffer frame = NioBuffer.allocate(64);
         new StartBranchEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
@@ -183,7 +183,7 @@ class WireLimitsTest {
         client.send(frame);
     }
 
-    private void end(DirectCore.Socket client, int session, int formatId) {
+    private void end(SingleThreadedCore.Socket client, int session, int formatId) {
         NioBuffer frame = NioBuffer.allocate(64);
         EndBranchEncoder end = new EndBranchEncoder().wrapAndApplyHeader(frame, 0, header);
         end.session(session).end(BranchEnd.SUCCESS).formatId(formatId).rangesCount(0);
@@ -230,7 +230,7 @@ class WireLimitsTest {
             start(socket, 1, BranchStart.BEGIN, formatId);
             end(socket, 1, formatId);
         }
-        DirectCore.Socket client = null;
+        SingleThreadedCore.Socket client = null;
         for (int i = 0; i < Protocol.MAX_GROUP_COUNT; i++) {
             int session = 2 + i % 9_000;
             client = session == 2 ? broker.connect("") : client;

@@ -159,7 +159,7 @@ public final class SimulatedJournal implements Journal {
     }
 
     @Override
-    public boolean flushHere(DurabilityLevel level) {
+    public boolean flushInline(DurabilityLevel level) {
         flush(level);
         return random.nextBoolean() && sync();
     }

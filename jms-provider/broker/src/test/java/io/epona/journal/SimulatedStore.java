@@ -1,13 +1,13 @@
 package io.epona.journal;
 
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
 /** The real journal on a {@link SimulatedDisk}, without threads: the simulation decides when its writer and pipeline run. */
 public final class SimulatedStore {
     private final JournalConfig config;
-    private final Scheduling scheduling;
+    private final JournalThreading scheduling;
     private final Runnable beforeChange;
     private SimulatedDisk disk = new SimulatedDisk();
     private SegmentJournal journal;
@@ -15,7 +15,7 @@ public final class SimulatedStore {
     /** @param beforeChange runs before each write, fsync and change of the directory; it may throw to end the process there */
     public SimulatedStore(JournalConfig config, LongSupplier nanoTime, Runnable beforeChange) {
         this.config = config;
-        this.scheduling = new Scheduling(false, nanoTime);
+        this.scheduling = new JournalThreading(false, nanoTime);
         this.beforeChange = beforeChange;
     }
 

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
  */
 public abstract sealed class ConnectionFactoryBean permits EponaConnectionFactory, EponaXAConnectionFactory {
     ConnectionFactoryBean() {
-        ClientConflict.check();
+        ClasspathConflictDetector.check();
     }
 
     /** The connection URI. */

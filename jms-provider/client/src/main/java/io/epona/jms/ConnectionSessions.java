@@ -14,8 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class ConnectionSessions {
     private final ReentrantLock lock;
-    private final ConnectionConsumers connectionConsumers;
-    private final List<SessionCore> sessions = new ArrayList<>();
+    private final ConnectionConsumerSet connectionConsumers;
+    private final List<JmsSessionState> sessions = new ArrayList<>();
     private boolean isStarted;
     /** Whether dispatch is paused while a stop waits for running listeners. */
     private boolean isPaused;
@@ -24,29 +24,29 @@ final class ConnectionSessions {
     /** Whether new sessions are rejected. */
     private boolean isEnding;
 
-    ConnectionSessions(ReentrantLock lock, ConnectionConsumers connectionConsumers) {
+    ConnectionSessions(ReentrantLock lock, ConnectionConsumerSet connectionConsumers) {
         this.lock = lock;
         this.connectionConsumers = connectionConsumers;
     }
 
-    EponaSession add(SessionCore core, Domain sessionDomain) throws JMSException {
+    EponaSession add(JmsSessionState core, MessagingDomain sessionDomain) throws JMSException {
         lock.lock();
         try {
             if (isEnding) {
                 throw JmsErrors.of(ErrorCode.CLOSED, "connection is closing");
             } else if (isClosing) {
-                core.closing().stopListening();
+                core.closer().stopListening();
             }
             sessions.add(core);
-            core.thread().setPaused(isPaused);
-            core.link().receiving().setStarted(isStarted);
+            core.dispatcher().setPaused(isPaused);
+            core.protocolSession().receiving().setStarted(isStarted);
         } finally {
             lock.unlock();
         }
         return new EponaSession(core, sessionDomain);
     }
 
-    void remove(SessionCore session) {
+    void remove(JmsSessionState session) {
         lock.lock();
         try {
             sessions.remove(session);
@@ -55,7 +55,7 @@ final class ConnectionSessions {
         }
     }
 
-    List<SessionCore> all() {
+    List<JmsSessionState> all() {
         lock.lock();
         try {
             return List.copyOf(sessions);
@@ -66,12 +66,12 @@ final class ConnectionSessions {
 
     /** Pauses delivery, waits for running message listeners, then stops delivery. */
     void stop() throws JMSException {
-        for (SessionCore session : all()) {
-            session.thread().refuseInListener("Connection.stop");
+        for (JmsSessionState session : all()) {
+            session.dispatcher().checkNotInListener("Connection.stop");
         }
         setPaused(true);
         try {
-            for (SessionCore session : all()) {
+            for (JmsSessionState session : all()) {
                 session.awaitPause();
             }
         } finally {
@@ -83,7 +83,7 @@ final class ConnectionSessions {
         lock.lock();
         try {
             isPaused = paused;
-            sessions.forEach(session -> session.thread().setPaused(paused));
+            sessions.forEach(session -> session.dispatcher().setPaused(paused));
             connectionConsumers.setStarted(isStarted && !paused && !isClosing);
         } finally {
             lock.unlock();
@@ -106,8 +106,8 @@ final class ConnectionSessions {
         lock.lock();
         try {
             isStarted = started;
-            for (SessionCore session : sessions) {
-                session.link().receiving().setStarted(started);
+            for (JmsSessionState session : sessions) {
+                session.protocolSession().receiving().setStarted(started);
             }
             setPaused(false);
         } finally {
@@ -115,9 +115,9 @@ final class ConnectionSessions {
         }
     }
 
-    void refuseInListener(String method) throws JMSException {
-        for (SessionCore session : all()) {
-            session.refuseInListener(method);
+    void checkNotInListener(String method) throws JMSException {
+        for (JmsSessionState session : all()) {
+            session.checkNotInListener(method);
         }
     }
 
@@ -129,8 +129,8 @@ final class ConnectionSessions {
         } finally {
             lock.unlock();
         }
-        all().forEach(session -> session.closing().stopListening());
-        all().forEach(session -> session.closing().awaitListener(null));
+        all().forEach(session -> session.closer().stopListening());
+        all().forEach(session -> session.closer().awaitListener(null));
         lock.lock();
         try {
             isEnding = true;

@@ -11,12 +11,12 @@ import java.util.Enumeration;
 
 /** A queue browser. The broker keeps no state for it, so an abandoned enumeration costs nothing. */
 final class EponaBrowser implements QueueBrowser {
-    private final SessionCore session;
+    private final JmsSessionState session;
     private final EponaQueue queue;
     private final String selector;
     private volatile boolean isClosed;
 
-    EponaBrowser(SessionCore session, EponaQueue queue, String selector) {
+    EponaBrowser(JmsSessionState session, EponaQueue queue, String selector) {
         this.session = session;
         this.queue = queue;
         this.selector = selector;
@@ -31,7 +31,7 @@ final class EponaBrowser implements QueueBrowser {
     @Override
     public String getMessageSelector() throws JMSException {
         checkOpen();
-        return Selectors.shown(selector);
+        return SelectorValidator.nullIfEmpty(selector);
     }
 
     /**
@@ -43,7 +43,7 @@ final class EponaBrowser implements QueueBrowser {
     @Override
     public Enumeration<Message> getEnumeration() throws JMSException {
         checkOpen();
-        return new BrowsedMessages(this, session, session.link().browsing().snapshot(queue.name(), selector));
+        return new BrowserEnumeration(this, session, session.protocolSession().browsing().snapshot(queue.name(), selector));
     }
 
     boolean isClosed() {

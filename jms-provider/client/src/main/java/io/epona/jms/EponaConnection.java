@@ -1,15 +1,15 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ClientLink;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.Way;
-import io.epona.jms.listener.FailureReports;
-import io.epona.jms.listener.ListenerThreads;
-import io.epona.jms.message.ObjectFilter;
-import io.epona.jms.receive.Source;
-import io.epona.jms.receive.SubscriptionTerms;
-import io.epona.jms.session.CloseLimit;
+import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.listener.ExceptionListenerDispatcher;
+import io.epona.jms.listener.ListenerThreadPool;
+import io.epona.jms.message.DeserializationFilter;
+import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.SubscriptionOptions;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriText;
@@ -30,15 +30,15 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A JMS connection for all messaging domains. Any thread. */
-final class EponaConnection implements QueueConnection, TopicConnection, SessionHost {
+final class EponaConnection implements QueueConnection, TopicConnection, SessionOwnerConnection {
     private static final String OBJECT_CLASSES_PROPERTY = "io.epona.jms.objectClasses";
 
     private final EponaRuntime runtime;
-    private final Domain domain;
+    private final MessagingDomain domain;
     private final EponaUri uri;
-    private final ClientLink link;
-    private final Temporaries temporaries;
-    private final ObjectFilter objectFilter;
+    private final ResumableConnection link;
+    private final TemporaryDestinationFactory temporaries;
+    private final DeserializationFilter objectFilter;
     private final ReentrantLock lock = new ReentrantLock();
     private String clientId;
     private boolean isUsed;
@@ -46,30 +46,30 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
-    private final FailureReports failures = new FailureReports();
-    private final ConnectionConsumers connectionConsumers = new ConnectionConsumers(this, failures::add);
+    private final ExceptionListenerDispatcher failures = new ExceptionListenerDispatcher();
+    private final ConnectionConsumerSet connectionConsumers = new ConnectionConsumerSet(this, failures::add);
     private final ConnectionSessions sessions = new ConnectionSessions(lock, connectionConsumers);
 
-    private EponaConnection(Way way, EponaRuntime runtime, Domain domain) throws JMSException {
+    private EponaConnection(ConnectTarget target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
         this.runtime = runtime;
-        this.uri = way.uri();
+        this.uri = target.uri();
         this.domain = domain;
-        this.clientId = uri.clientId() == null ? null : Destinations.requireClientId(uri.clientId());
-        this.objectFilter = ObjectFilter.standard()
+        this.clientId = uri.clientId() == null ? null : DestinationValidator.requireClientId(uri.clientId());
+        this.objectFilter = DeserializationFilter.standard()
                 .allowing(uri.text(UriText.OBJECT_CLASSES))
                 .allowing(System.getProperty(OBJECT_CLASSES_PROPERTY));
-        this.link = ClientLink.connect(way, runtime.client(), failures::add);
-        this.temporaries = new Temporaries(link.temporaryNames());
+        this.link = ResumableConnection.connect(target, runtime.client(), failures::add);
+        this.temporaries = new TemporaryDestinationFactory(link.temporaryNames());
         runtime.threads().enter();
     }
 
     /** Connects to a broker. Blocks for at most the connect timeout per host. */
-    static EponaConnection open(Way way, EponaRuntime runtime, Domain domain) throws JMSException {
-        EponaConnection connection = new EponaConnection(way, runtime, domain);
+    static EponaConnection open(ConnectTarget target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
+        EponaConnection connection = new EponaConnection(target, runtime, domain);
         boolean isOpen = false;
         try {
             runtime.add(connection);
-            if (way.uri().clientId() != null) {
+            if (target.uri().clientId() != null) {
                 connection.use();
             }
             isOpen = true;
@@ -82,17 +82,17 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     @Override
-    public ListenerThreads listenerThreads() {
+    public ListenerThreadPool listenerThreads() {
         return runtime.threads();
     }
 
     @Override
-    public Temporaries temporaries() {
+    public TemporaryDestinationFactory temporaries() {
         return temporaries;
     }
 
     @Override
-    public ObjectFilter objectFilter() {
+    public DeserializationFilter objectFilter() {
         return objectFilter;
     }
 
@@ -113,7 +113,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         } finally {
             lock.unlock();
         }
-        link.introduce(finalClientId);
+        link.handshake(finalClientId);
     }
 
     @Override
@@ -131,7 +131,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     @Override
     public void setClientID(String newClientId) throws JMSException {
         checkOpen();
-        Destinations.requireClientId(newClientId);
+        DestinationValidator.requireClientId(newClientId);
         lock.lock();
         try {
             if (isUsed || clientId != null) {
@@ -139,7 +139,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
                         ErrorCode.ILLEGAL_STATE,
                         "client id can be set once, before anything else: clientId=" + clientId + " used=" + isUsed);
             }
-            link.introduce(newClientId);
+            link.handshake(newClientId);
             clientId = newClientId;
             isUsed = true;
         } finally {
@@ -191,39 +191,39 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), Domain.QUEUES);
+        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.QUEUES);
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), Domain.TOPICS);
+        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.TOPICS);
     }
 
-    EponaSession open(int mode, Domain sessionDomain) throws JMSException {
+    EponaSession open(int mode, MessagingDomain sessionDomain) throws JMSException {
         SessionModes.requireMode(mode);
         use();
         ClientSession session = link.openSession(mode == Session.SESSION_TRANSACTED);
-        return sessions.add(SessionCore.of(this, session, mode), sessionDomain);
+        return sessions.add(JmsSessionState.of(this, session, mode), sessionDomain);
     }
 
     /** Opens an XA session. */
-    EponaSession openExternal(Domain sessionDomain) throws JMSException {
+    EponaSession openXaSession(MessagingDomain sessionDomain) throws JMSException {
         use();
-        return sessions.add(SessionCore.external(this, link.openSession(false)), sessionDomain);
+        return sessions.add(JmsSessionState.xa(this, link.openSession(false)), sessionDomain);
     }
 
     @Override
-    public ClientLink link() {
+    public ResumableConnection link() {
         return link;
     }
 
     @Override
-    public void remove(SessionCore session) {
+    public void remove(JmsSessionState session) {
         sessions.remove(session);
     }
 
     @Override
-    public List<SessionCore> sessions() {
+    public List<JmsSessionState> sessions() {
         return sessions.all();
     }
 
@@ -255,12 +255,12 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
      */
     @Override
     public void close() throws JMSException {
-        sessions.refuseInListener("Connection.close");
+        sessions.checkNotInListener("Connection.close");
         closing.lock();
         try {
             if (!isClosed) {
                 sessions.endListeners();
-                end(link.closeLimit());
+                end(link.closeDeadline());
             }
         } finally {
             closing.unlock();
@@ -276,21 +276,21 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
-    private void end(CloseLimit limit) throws JMSException {
-        List<SessionCore> all = sessions();
+    private void end(CloseDeadline limit) throws JMSException {
+        List<JmsSessionState> all = sessions();
         all.forEach(session -> session.completions().awaitAll(limit));
         boolean isDisconnecting = !link.isInAnyBranch();
         JMSException failure = connectionConsumers.close(limit, isDisconnecting);
-        for (SessionCore session : all) {
+        for (JmsSessionState session : all) {
             try {
-                session.closing().end(limit, isDisconnecting);
+                session.closer().end(limit, isDisconnecting);
             } catch (JMSException e) {
                 failure = e;
             }
         }
         isClosed = true;
         link.close();
-        all.forEach(session -> session.closing().awaitCompletions());
+        all.forEach(session -> session.closer().awaitCompletions());
         runtime.threads().leave();
         runtime.remove(this);
         if (failure != null) {
@@ -298,8 +298,8 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
-    private ConnectionConsumer consumer(Source source, ServerSessionPool pool, int maxMessages) throws JMSException {
-        ConnectionConsumers.require(pool, maxMessages);
+    private ConnectionConsumer consumer(ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages) throws JMSException {
+        ConnectionConsumerSet.require(pool, maxMessages);
         use();
         ClientSession session = link.openSession(false);
         EponaConnectionConsumer consumer = connectionConsumers.open(session, source, pool, maxMessages);
@@ -313,10 +313,10 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     private ConnectionConsumer consumer(
-            Topic topic, String name, String selector, SubscriptionTerms terms, ServerSessionPool pool, int maxMessages)
+            Topic topic, String name, String selector, SubscriptionOptions terms, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         checkOpen();
-        Source source = Destinations.subscription(Destinations.require(topic), name, selector, terms);
+        ConsumerSourceSpec source = DestinationValidator.subscription(DestinationValidator.require(topic), name, selector, terms);
         return consumer(source, pool, maxMessages);
     }
 
@@ -327,7 +327,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     public ConnectionConsumer createConnectionConsumer(
             Destination destination, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
         checkOpen();
-        return consumer(Destinations.source(Destinations.require(destination), selector, false), pool, maxMessages);
+        return consumer(DestinationValidator.source(DestinationValidator.require(destination), selector, false), pool, maxMessages);
     }
 
     @Override
@@ -345,23 +345,23 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     @Override
     public ConnectionConsumer createSharedConnectionConsumer(
             Topic topic, String name, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        domain.refuse(Domain.QUEUES, "createSharedConnectionConsumer");
-        return consumer(topic, name, selector, SubscriptionTerms.SHARED, pool, maxMessages);
+        domain.rejectIf(MessagingDomain.QUEUES, "createSharedConnectionConsumer");
+        return consumer(topic, name, selector, SubscriptionOptions.SHARED, pool, maxMessages);
     }
 
     @Override
     public ConnectionConsumer createDurableConnectionConsumer(
             Topic topic, String name, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        domain.refuse(Domain.QUEUES, "createDurableConnectionConsumer");
+        domain.rejectIf(MessagingDomain.QUEUES, "createDurableConnectionConsumer");
         checkOpen();
         requireClientId("subscription=" + name);
-        return consumer(topic, name, selector, SubscriptionTerms.durable(false), pool, maxMessages);
+        return consumer(topic, name, selector, SubscriptionOptions.durable(false), pool, maxMessages);
     }
 
     @Override
     public ConnectionConsumer createSharedDurableConnectionConsumer(
             Topic topic, String name, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        domain.refuse(Domain.QUEUES, "createSharedDurableConnectionConsumer");
-        return consumer(topic, name, selector, SubscriptionTerms.SHARED_DURABLE, pool, maxMessages);
+        domain.rejectIf(MessagingDomain.QUEUES, "createSharedDurableConnectionConsumer");
+        return consumer(topic, name, selector, SubscriptionOptions.SHARED_DURABLE, pool, maxMessages);
     }
 }

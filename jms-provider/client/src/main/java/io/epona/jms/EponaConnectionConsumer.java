@@ -3,9 +3,9 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.Loading;
-import io.epona.jms.receive.Source;
-import io.epona.jms.session.CloseLimit;
+import io.epona.jms.receive.ServerSessionLoader;
+import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.ConnectionConsumer;
@@ -27,12 +27,12 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private static final long MIN_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 10_000;
 
-    private final ConnectionConsumers owner;
+    private final ConnectionConsumerSet owner;
     private final ServerSessionPool pool;
     private final int maxMessages;
-    private final ClientSession link;
+    private final ClientSession protocolSession;
     private final SessionMonitor monitor;
-    private final Loading loading;
+    private final ServerSessionLoader loading;
     private final ClientConsumer consumer;
     /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
@@ -42,27 +42,27 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
 
     /** Blocks until the broker has accepted the consumer. */
     EponaConnectionConsumer(
-            ConnectionConsumers owner, ClientSession link, Source source, ServerSessionPool pool, int maxMessages)
+            ConnectionConsumerSet owner, ClientSession protocolSession, ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         this.owner = owner;
         this.pool = pool;
         this.maxMessages = maxMessages;
-        this.link = link;
-        this.monitor = link.monitor();
-        this.loading = link.loading();
+        this.protocolSession = protocolSession;
+        this.monitor = protocolSession.monitor();
+        this.loading = protocolSession.loader();
         this.consumer =
-                link.consumers().open(link.administration().located(source).loading());
+                protocolSession.consumers().open(protocolSession.administration().resolveStartPosition(source).loading());
     }
 
     /** Starts the thread, which loads messages while the connection is started. */
     void start() {
-        Thread thread = new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(link.producerId()));
+        Thread thread = new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId()));
         thread.setDaemon(true);
         thread.start();
     }
 
-    ClientSession link() {
-        return link;
+    ClientSession protocolSession() {
+        return protocolSession;
     }
 
     @Override
@@ -97,12 +97,12 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     /** Whether the consumer is closed or has failed permanently; a failure was already reported. Lock held. */
     private boolean isOver() {
         assert monitor.isHeld();
-        return isClosing || monitor.hasFailed() || link.receiving().hasFailed(consumer);
+        return isClosing || monitor.hasFailed() || protocolSession.receiving().hasFailed(consumer);
     }
 
     /** Returns whether a server session was started successfully. */
     private boolean dispatch() {
-        SessionCore target = null;
+        JmsSessionState target = null;
         boolean isLoaded = false;
         try {
             ServerSession server = pool.getServerSession();
@@ -131,17 +131,17 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
      * Returns whether there were messages. The server session must be started even without messages, and is started
      * here if loading fails, because that is the only way to return it to the pool.
      */
-    private boolean load(SessionCore target, ServerSession server) throws JMSException {
+    private boolean load(JmsSessionState target, ServerSession server) throws JMSException {
         try {
             return loading.isDueNow(consumer)
-                    && loading.load(consumer, target.link().receiving(), maxMessages, target.loaded()::add);
+                    && loading.load(consumer, target.protocolSession().receiving(), maxMessages, target.loaded()::add);
         } catch (JMSException | RuntimeException e) {
-            giveBack(server, e);
+            returnToPool(server, e);
             throw e;
         }
     }
 
-    private static void giveBack(ServerSession server, Exception failure) {
+    private static void returnToPool(ServerSession server, Exception failure) {
         try {
             server.start();
         } catch (Throwable e) {
@@ -149,7 +149,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         }
     }
 
-    private SessionCore core(Session session) throws JMSException {
+    private JmsSessionState core(Session session) throws JMSException {
         if (session instanceof EponaSession own && own.core().isOf(owner.connection())) {
             own.core().checkOpen();
             return own.core();
@@ -161,13 +161,13 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     /** @param loaded the session whose loaded messages will not be run, null for none */
-    private void failed(JMSException failure, SessionCore loaded) {
+    private void failed(JMSException failure, JmsSessionState loaded) {
         // Only the pool's code, which runs on this thread, can have interrupted it.
         Thread.interrupted();
         if (loaded != null && loaded.isOpen()) {
             try {
                 loaded.returnDeliveries();
-                link.transactions().returnAhead();
+                protocolSession.transactions().returnPrefetched();
             } catch (JMSException e) {
                 // The messages stay in the session and are delivered on its next run.
                 failure.addSuppressed(e);
@@ -194,20 +194,20 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
      */
     @Override
     public void close() throws JMSException {
-        close(link.closeLimit(), false);
+        close(protocolSession.closeDeadline(), false);
         owner.remove(this);
     }
 
     /** @param isConnectionClosing whether the connection is closed next */
-    void close(CloseLimit limit, boolean isConnectionClosing) throws JMSException {
+    void close(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
         closing.lock();
         try {
             if (!isClosing) {
                 isClosing = true;
                 if (!isConnectionClosing) {
-                    link.consumers().close(consumer);
+                    protocolSession.consumers().close(consumer);
                 }
-                link.close(limit, isConnectionClosing);
+                protocolSession.close(limit, isConnectionClosing);
             }
         } finally {
             closing.unlock();

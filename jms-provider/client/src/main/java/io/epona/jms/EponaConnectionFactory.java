@@ -2,8 +2,8 @@ package io.epona.jms;
 
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.Way;
-import io.epona.jms.message.ObjectFilter;
+import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.message.DeserializationFilter;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriText;
@@ -134,7 +134,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     }
 
     private void setCredentials(String newUserName, String newPassword) {
-        credentials = Unchecked.get(() -> Credentials.of(newUserName, newPassword));
+        credentials = UncheckedJmsCalls.get(() -> Credentials.of(newUserName, newPassword));
         userName = newUserName;
         password = newPassword;
     }
@@ -159,13 +159,13 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
         sslContext = newSslContext;
     }
 
-    private EponaConnection open(Domain domain) throws JMSException {
+    private EponaConnection open(MessagingDomain domain) throws JMSException {
         return open(credentials == null ? Credentials.ANONYMOUS : credentials, domain);
     }
 
-    private EponaConnection open(Credentials ofUser, Domain domain) throws JMSException {
-        Way way = new Way(effectiveUri(), ofUser);
-        return EponaConnection.open(way, runtime == null ? EponaRuntime.SHARED : runtime, domain);
+    private EponaConnection open(Credentials ofUser, MessagingDomain domain) throws JMSException {
+        ConnectTarget target = new ConnectTarget(effectiveUri(), ofUser);
+        return EponaConnection.open(target, runtime == null ? EponaRuntime.SHARED : runtime, domain);
     }
 
     private EponaUri effectiveUri() throws JMSException {
@@ -183,7 +183,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
         }
         try {
             EponaUri parsed = EponaUri.parse(uri);
-            ObjectFilter.standard().allowing(parsed.text(UriText.OBJECT_CLASSES));
+            DeserializationFilter.standard().allowing(parsed.text(UriText.OBJECT_CLASSES));
             return parsed;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);
@@ -211,32 +211,32 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     @Override
     public Connection createConnection() throws JMSException {
-        return open(Domain.ANY);
+        return open(MessagingDomain.ANY);
     }
 
     @Override
     public Connection createConnection(String userName, String password) throws JMSException {
-        return open(Credentials.of(userName, password), Domain.ANY);
+        return open(Credentials.of(userName, password), MessagingDomain.ANY);
     }
 
     @Override
     public QueueConnection createQueueConnection() throws JMSException {
-        return open(Domain.QUEUES);
+        return open(MessagingDomain.QUEUES);
     }
 
     @Override
     public QueueConnection createQueueConnection(String userName, String password) throws JMSException {
-        return open(Credentials.of(userName, password), Domain.QUEUES);
+        return open(Credentials.of(userName, password), MessagingDomain.QUEUES);
     }
 
     @Override
     public TopicConnection createTopicConnection() throws JMSException {
-        return open(Domain.TOPICS);
+        return open(MessagingDomain.TOPICS);
     }
 
     @Override
     public TopicConnection createTopicConnection(String userName, String password) throws JMSException {
-        return open(Credentials.of(userName, password), Domain.TOPICS);
+        return open(Credentials.of(userName, password), MessagingDomain.TOPICS);
     }
 
     @Override
@@ -251,17 +251,17 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return context(() -> open(Credentials.of(userName, password), Domain.ANY), sessionMode);
+        return context(() -> open(Credentials.of(userName, password), MessagingDomain.ANY), sessionMode);
     }
 
     @Override
     public JMSContext createContext(int sessionMode) {
-        return context(() -> open(Domain.ANY), sessionMode);
+        return context(() -> open(MessagingDomain.ANY), sessionMode);
     }
 
-    private static JMSContext context(Unchecked.Call<EponaConnection> opening, int sessionMode) {
+    private static JMSContext context(UncheckedJmsCalls.Call<EponaConnection> opening, int sessionMode) {
         EponaContext.requireMode(sessionMode);
-        return new EponaContext(new SharedConnection(Unchecked.get(opening)), sessionMode);
+        return new EponaContext(new SharedConnection(UncheckedJmsCalls.get(opening)), sessionMode);
     }
 
     @Override

@@ -2,14 +2,14 @@ package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.listener.ListenerSource;
-import io.epona.jms.listener.SessionWork;
+import io.epona.jms.listener.ListeningConsumer;
+import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.ArrivalListener;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.Delivery;
-import io.epona.jms.receive.Receiving;
-import io.epona.jms.receive.Source;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.SessionReceiver;
+import io.epona.jms.receive.ConsumerSourceSpec;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -24,19 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A JMS consumer of a queue or topic. Guarded by the session's monitor. */
-final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSource, ArrivalListener {
+final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningConsumer, ArrivalListener {
     private static final Logger LOG = LoggerFactory.getLogger(EponaConsumer.class);
     private static final long FOR_EVER_NS = Long.MAX_VALUE;
 
-    private final SessionCore session;
+    private final JmsSessionState session;
     private final EponaDestination destination;
-    private final Source source;
+    private final ConsumerSourceSpec source;
     private final SessionMonitor monitor;
-    private final Receiving receiving;
+    private final SessionReceiver receiving;
     private final ClientConsumer consumer;
     private MessageListener listener;
     private boolean isListening;
-    private boolean isInLine;
+    private boolean isQueued;
     /**
      * Whether it has stopped receiving. A listener that is still running can use all other methods until {@link
      * #isClosed}.
@@ -53,14 +53,14 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     /** The message that {@link #peekNext} has decoded but not consumed; usually null. */
     private Received peeked;
 
-    private record Received(EponaMessage message, Delivery delivery) {}
+    private record Received(EponaMessage message, InboundDelivery delivery) {}
 
-    EponaConsumer(SessionCore session, EponaDestination destination, Source source, ClientConsumer consumer) {
+    EponaConsumer(JmsSessionState session, EponaDestination destination, ConsumerSourceSpec source, ClientConsumer consumer) {
         this.session = session;
         this.destination = destination;
         this.source = source;
-        this.monitor = session.link().monitor();
-        this.receiving = session.link().receiving();
+        this.monitor = session.protocolSession().monitor();
+        this.receiving = session.protocolSession().receiving();
         this.consumer = consumer;
     }
 
@@ -79,13 +79,13 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     @Override
     public boolean getNoLocal() throws JMSException {
         checkOpen();
-        return source.terms().isNoLocal();
+        return source.options().isNoLocal();
     }
 
     @Override
     public String getMessageSelector() throws JMSException {
         checkOpen();
-        return Selectors.shown(source.selector());
+        return SelectorValidator.nullIfEmpty(source.selector());
     }
 
     @Override
@@ -99,14 +99,14 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         monitor.lock();
         try {
             checkOpen();
-            session.loaded().refuseOtherReceipt("MessageConsumer.setMessageListener");
+            session.loaded().checkNoSessionListener("MessageConsumer.setMessageListener");
             listener = newListener;
             if (newListener == null) {
                 consumer.onArrival(null);
-                session.thread().remove(this);
+                session.dispatcher().remove(this);
             } else if (!isClosing) {
                 consumer.onArrival(this);
-                session.thread().add(this);
+                session.dispatcher().add(this);
             }
         } finally {
             monitor.unlock();
@@ -217,7 +217,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     private boolean takePeeked(Received next) throws JMSException {
         monitor.lock();
         try {
-            boolean isNext = session.link().upcoming(consumer) == next.delivery();
+            boolean isNext = session.protocolSession().peekDelivery(consumer) == next.delivery();
             if (isNext) {
                 peeked = null;
                 settle(receiving.next(consumer, false));
@@ -238,20 +238,20 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         checkReceiver();
         try {
             long remainingNs = timeoutNs;
-            boolean hasLooked = false;
+            boolean hasPolled = false;
             while (!isClosing && !isReceiveOver) {
-                Received next = isPeeking ? peekNext(!hasLooked) : takeNext(!hasLooked);
+                Received next = isPeeking ? peekNext(!hasPolled) : takeNext(!hasPolled);
                 if (next != null) {
                     return next;
                 } else if (remainingNs > 0) {
                     receiver = Thread.currentThread();
                     remainingNs = monitor.awaitArrival(remainingNs);
-                } else if (hasLooked) {
+                } else if (hasPolled) {
                     return null;
                 } else {
                     // The broker may have messages that have not arrived yet.
-                    receiving.lookLast(consumer, timeoutNs <= 0);
-                    hasLooked = true;
+                    receiving.pollBroker(consumer, timeoutNs <= 0);
+                    hasPolled = true;
                 }
             }
             return null;
@@ -295,19 +295,19 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
 
     private void checkReceiver() throws JMSException {
         checkOpen();
-        session.loaded().refuseOtherReceipt("MessageConsumer.receive");
+        session.loaded().checkNoSessionListener("MessageConsumer.receive");
         if (listener != null) {
             throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "consumer has a message listener: destination=" + destination);
         }
         if (receiving.isStarted()) {
-            session.refuseBesideListeners("MessageConsumer.receive");
+            session.checkNotReservedForListeners("MessageConsumer.receive");
         }
     }
 
     /** Peeks at the next unexpired message; null if there is none. */
     private Received peekNext(boolean mayFetch) throws JMSException {
-        session.link().branches().checkNotStranded();
-        Delivery delivery = session.link().upcoming(consumer);
+        session.protocolSession().branches().checkBranchNotEnded();
+        InboundDelivery delivery = session.protocolSession().peekDelivery(consumer);
         while (delivery != null) {
             if (peeked == null || peeked.delivery() != delivery) {
                 peeked = new Received(session.peek(consumer, delivery), delivery);
@@ -316,7 +316,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
                 return peeked;
             }
             session.discard(consumer, receiving.next(consumer, false));
-            delivery = session.link().upcoming(consumer);
+            delivery = session.protocolSession().peekDelivery(consumer);
         }
         // Nothing is prefetched: continue like an ordinary receive.
         return takeNext(mayFetch);
@@ -324,8 +324,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
 
     /** Takes the next message that has not expired; null if there is none. */
     private Received takeNext(boolean mayFetch) throws JMSException {
-        session.link().branches().checkNotStranded();
-        Delivery delivery = receiving.next(consumer, mayFetch);
+        session.protocolSession().branches().checkBranchNotEnded();
+        InboundDelivery delivery = receiving.next(consumer, mayFetch);
         while (delivery != null) {
             EponaMessage message = decode(delivery);
             if (!isExpired(message)) {
@@ -337,7 +337,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
         return null;
     }
 
-    private EponaMessage decode(Delivery delivery) throws JMSException {
+    private EponaMessage decode(InboundDelivery delivery) throws JMSException {
         Received known = peeked;
         peeked = null;
         return known != null && known.delivery() == delivery ? known.message() : session.decode(consumer, delivery);
@@ -350,7 +350,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
 
     @Override
     public void onArrival() {
-        session.thread().lineUp(this);
+        session.dispatcher().enqueue(this);
     }
 
     @Override
@@ -364,38 +364,38 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     }
 
     @Override
-    public boolean isInLine() {
-        return isInLine;
+    public boolean isQueued() {
+        return isQueued;
     }
 
     @Override
-    public void setInLine(boolean isNowInLine) {
-        isInLine = isNowInLine;
+    public void setQueued(boolean isNowInLine) {
+        isQueued = isNowInLine;
     }
 
     @Override
-    public SessionWork nextForListener() {
-        if (session.link().branches().isStranded()) {
+    public ListenerInvocation nextForListener() {
+        if (session.protocolSession().branches().isBranchEndedElsewhere()) {
             // The consumer is woken again when work is allowed.
             return null;
         }
         try {
             Received next = takeNext(true);
-            return next == null ? null : new ListenerWork(session, this, listener, next.delivery(), next.message());
+            return next == null ? null : new MessageListenerInvocation(session, this, listener, next.delivery(), next.message());
         } catch (JMSException e) {
             LOG.warn("message could not be delivered to a listener: destination={}", destination, e);
             if (receiving.hasFailed(consumer)) {
-                session.thread().remove(this);
+                session.dispatcher().remove(this);
             } else {
                 // The next message may succeed.
-                session.thread().lineUp(this);
+                session.dispatcher().enqueue(this);
             }
             return null;
         }
     }
 
     /** Called when the application has consumed a message. Lock held. */
-    void settle(Delivery delivery) {
+    void settle(InboundDelivery delivery) {
         assert monitor.isHeld();
         session.settle(consumer, delivery);
     }
@@ -414,14 +414,14 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
     /** Lock held. */
     void markClosed() {
         assert monitor.isHeld();
-        endReceipt();
+        stopReceiving();
         isClosed = true;
     }
 
     /** Stops receiving; a blocked receive returns null. */
-    private void endReceipt() {
+    private void stopReceiving() {
         isClosing = true;
-        session.thread().remove(this);
+        session.dispatcher().remove(this);
         monitor.signalArrival();
     }
 
@@ -431,8 +431,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListenerSou
      */
     @Override
     public void close() {
-        locked(this::endReceipt);
-        session.closing().endListener(this);
+        locked(this::stopReceiving);
+        session.closer().endListener(this);
         locked(() -> {
             monitor.awaitArrival(() -> !isReceiving());
             markClosed();

@@ -61,7 +61,7 @@ final class EponaContext implements JMSContext {
 
     /** @throws jakarta.jms.JMSRuntimeException if the mode is invalid */
     static void requireMode(int mode) {
-        Unchecked.run(() -> SessionModes.requireMode(mode));
+        UncheckedJmsCalls.run(() -> SessionModes.requireMode(mode));
     }
 
     /** Returns the connection; throws if this context is closed, even if other contexts keep the connection open. */
@@ -88,7 +88,7 @@ final class EponaContext implements JMSContext {
             if (current != null) {
                 return current;
             }
-            EponaSession opened = isExternal ? connection.openExternal(Domain.ANY) : connection.open(mode, Domain.ANY);
+            EponaSession opened = isExternal ? connection.openXaSession(MessagingDomain.ANY) : connection.open(mode, MessagingDomain.ANY);
             try {
                 return adopt(opened);
             } catch (JMSException closed) {
@@ -123,59 +123,59 @@ final class EponaContext implements JMSContext {
     @Override
     public JMSContext createContext(int sessionMode) {
         requireMode(sessionMode);
-        Unchecked.run(this::session);
+        UncheckedJmsCalls.run(this::session);
         return new EponaContext(shared.addUser(), sessionMode);
     }
 
     @Override
     public JMSProducer createProducer() {
-        return new EponaContextProducer(Unchecked.get(() -> session().core()));
+        return new EponaContextProducer(UncheckedJmsCalls.get(() -> session().core()));
     }
 
     @Override
     public String getClientID() {
-        return Unchecked.get(() -> connection().getClientID());
+        return UncheckedJmsCalls.get(() -> connection().getClientID());
     }
 
     @Override
     public void setClientID(String clientId) {
-        Unchecked.run(() -> connection().setClientID(clientId));
+        UncheckedJmsCalls.run(() -> connection().setClientID(clientId));
     }
 
     @Override
     public ConnectionMetaData getMetaData() {
-        return Unchecked.get(() -> connection().getMetaData());
+        return UncheckedJmsCalls.get(() -> connection().getMetaData());
     }
 
     @Override
     public ExceptionListener getExceptionListener() {
-        return Unchecked.get(() -> connection().getExceptionListener());
+        return UncheckedJmsCalls.get(() -> connection().getExceptionListener());
     }
 
     @Override
     public void setExceptionListener(ExceptionListener listener) {
-        Unchecked.run(() -> connection().setExceptionListener(listener));
+        UncheckedJmsCalls.run(() -> connection().setExceptionListener(listener));
     }
 
     @Override
     public void start() {
-        Unchecked.run(() -> connection().start());
+        UncheckedJmsCalls.run(() -> connection().start());
     }
 
     @Override
     public void stop() {
-        Unchecked.run(() -> connection().stop());
+        UncheckedJmsCalls.run(() -> connection().stop());
     }
 
     @Override
     public void setAutoStart(boolean isAutoStart) {
-        Unchecked.run(this::connection);
+        UncheckedJmsCalls.run(this::connection);
         isAutoStarting = isAutoStart;
     }
 
     @Override
     public boolean getAutoStart() {
-        Unchecked.run(this::connection);
+        UncheckedJmsCalls.run(this::connection);
         return isAutoStarting;
     }
 
@@ -185,11 +185,11 @@ final class EponaContext implements JMSContext {
      */
     @Override
     public void close() {
-        Unchecked.run(() -> {
-            SessionCore open = openSession();
+        UncheckedJmsCalls.run(() -> {
+            JmsSessionState open = openSession();
             if (open != null) {
-                open.refuseInListener("JMSContext.close");
-                open.closing().endListeners();
+                open.checkNotInListener("JMSContext.close");
+                open.closer().endListeners();
             }
             closing.lock();
             try {
@@ -202,7 +202,7 @@ final class EponaContext implements JMSContext {
         });
     }
 
-    private SessionCore openSession() {
+    private JmsSessionState openSession() {
         lock.lock();
         try {
             return session == null ? null : session.core();
@@ -233,78 +233,78 @@ final class EponaContext implements JMSContext {
 
     @Override
     public BytesMessage createBytesMessage() {
-        return Unchecked.get(() -> session().createBytesMessage());
+        return UncheckedJmsCalls.get(() -> session().createBytesMessage());
     }
 
     @Override
     public MapMessage createMapMessage() {
-        return Unchecked.get(() -> session().createMapMessage());
+        return UncheckedJmsCalls.get(() -> session().createMapMessage());
     }
 
     @Override
     public Message createMessage() {
-        return Unchecked.get(() -> session().createMessage());
+        return UncheckedJmsCalls.get(() -> session().createMessage());
     }
 
     @Override
     public ObjectMessage createObjectMessage() {
-        return Unchecked.get(() -> session().createObjectMessage());
+        return UncheckedJmsCalls.get(() -> session().createObjectMessage());
     }
 
     @Override
     public ObjectMessage createObjectMessage(Serializable object) {
-        return Unchecked.get(() -> session().createObjectMessage(object));
+        return UncheckedJmsCalls.get(() -> session().createObjectMessage(object));
     }
 
     @Override
     public StreamMessage createStreamMessage() {
-        return Unchecked.get(() -> session().createStreamMessage());
+        return UncheckedJmsCalls.get(() -> session().createStreamMessage());
     }
 
     @Override
     public TextMessage createTextMessage() {
-        return Unchecked.get(() -> session().createTextMessage());
+        return UncheckedJmsCalls.get(() -> session().createTextMessage());
     }
 
     @Override
     public TextMessage createTextMessage(String text) {
-        return Unchecked.get(() -> session().createTextMessage(text));
+        return UncheckedJmsCalls.get(() -> session().createTextMessage(text));
     }
 
     @Override
     public boolean getTransacted() {
-        Unchecked.run(this::connection);
+        UncheckedJmsCalls.run(this::connection);
         return mode == SESSION_TRANSACTED;
     }
 
     @Override
     public int getSessionMode() {
-        Unchecked.run(this::connection);
+        UncheckedJmsCalls.run(this::connection);
         return mode;
     }
 
     @Override
     public void commit() {
-        Unchecked.run(() -> session().commit());
+        UncheckedJmsCalls.run(() -> session().commit());
     }
 
     @Override
     public void rollback() {
-        Unchecked.run(() -> session().rollback());
+        UncheckedJmsCalls.run(() -> session().rollback());
     }
 
     @Override
     public void recover() {
-        Unchecked.run(() -> session().recover());
+        UncheckedJmsCalls.run(() -> session().recover());
     }
 
     @Override
     public void acknowledge() {
-        Unchecked.run(() -> session().core().acknowledge());
+        UncheckedJmsCalls.run(() -> session().core().acknowledge());
     }
 
-    private JMSConsumer consumer(Unchecked.Call<MessageConsumer> open) {
-        return Unchecked.get(() -> {
+    private JMSConsumer consumer(UncheckedJmsCalls.Call<MessageConsumer> open) {
+        return UncheckedJmsCalls.get(() -> {
             EponaConsumer consumer = (EponaConsumer) open.call();
             if (isAutoStarting) {
                 connection.start();
@@ -360,36 +360,36 @@ final class EponaContext implements JMSContext {
 
     @Override
     public Queue createQueue(String name) {
-        return Unchecked.get(() -> session().createQueue(name));
+        return UncheckedJmsCalls.get(() -> session().createQueue(name));
     }
 
     @Override
     public Topic createTopic(String name) {
-        return Unchecked.get(() -> session().createTopic(name));
+        return UncheckedJmsCalls.get(() -> session().createTopic(name));
     }
 
     @Override
     public QueueBrowser createBrowser(Queue queue) {
-        return Unchecked.get(() -> session().createBrowser(queue));
+        return UncheckedJmsCalls.get(() -> session().createBrowser(queue));
     }
 
     @Override
     public QueueBrowser createBrowser(Queue queue, String selector) {
-        return Unchecked.get(() -> session().createBrowser(queue, selector));
+        return UncheckedJmsCalls.get(() -> session().createBrowser(queue, selector));
     }
 
     @Override
     public TemporaryQueue createTemporaryQueue() {
-        return Unchecked.get(() -> session().createTemporaryQueue());
+        return UncheckedJmsCalls.get(() -> session().createTemporaryQueue());
     }
 
     @Override
     public TemporaryTopic createTemporaryTopic() {
-        return Unchecked.get(() -> session().createTemporaryTopic());
+        return UncheckedJmsCalls.get(() -> session().createTemporaryTopic());
     }
 
     @Override
     public void unsubscribe(String name) {
-        Unchecked.run(() -> session().unsubscribe(name));
+        UncheckedJmsCalls.run(() -> session().unsubscribe(name));
     }
 }

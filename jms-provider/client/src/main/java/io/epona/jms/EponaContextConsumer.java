@@ -14,32 +14,32 @@ final class EponaContextConsumer implements JMSConsumer {
 
     @Override
     public String getMessageSelector() {
-        return Unchecked.get(consumer::getMessageSelector);
+        return UncheckedJmsCalls.get(consumer::getMessageSelector);
     }
 
     @Override
     public MessageListener getMessageListener() {
-        return Unchecked.get(consumer::getMessageListener);
+        return UncheckedJmsCalls.get(consumer::getMessageListener);
     }
 
     @Override
     public void setMessageListener(MessageListener listener) {
-        Unchecked.run(() -> consumer.setMessageListener(listener));
+        UncheckedJmsCalls.run(() -> consumer.setMessageListener(listener));
     }
 
     @Override
     public Message receive() {
-        return Unchecked.get(consumer::receive);
+        return UncheckedJmsCalls.get(consumer::receive);
     }
 
     @Override
     public Message receive(long timeoutMs) {
-        return Unchecked.get(() -> consumer.receive(timeoutMs));
+        return UncheckedJmsCalls.get(() -> consumer.receive(timeoutMs));
     }
 
     @Override
     public Message receiveNoWait() {
-        return Unchecked.get(consumer::receiveNoWait);
+        return UncheckedJmsCalls.get(consumer::receiveNoWait);
     }
 
     @Override
@@ -54,11 +54,11 @@ final class EponaContextConsumer implements JMSConsumer {
 
     @Override
     public <T> T receiveBody(Class<T> type, long timeoutMs) {
-        return Unchecked.get(() -> consumer.receiveBody(type, timeoutMs));
+        return UncheckedJmsCalls.get(() -> consumer.receiveBody(type, timeoutMs));
     }
 
     @Override
     public <T> T receiveBodyNoWait(Class<T> type) {
-        return Unchecked.get(() -> consumer.receiveBodyNoWait(type));
+        return UncheckedJmsCalls.get(() -> consumer.receiveBodyNoWait(type));
     }
 }

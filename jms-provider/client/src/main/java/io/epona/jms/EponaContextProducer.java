@@ -7,7 +7,7 @@ import io.epona.jms.message.EponaMapMessage;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.message.EponaTextMessage;
-import io.epona.jms.message.Messages;
+import io.epona.jms.message.JmsMessageFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Destination;
@@ -24,16 +24,16 @@ import java.util.Set;
  * A producer of the simplified API, which applies its options, headers and properties to each message that it sends.
  */
 final class EponaContextProducer implements JMSProducer {
-    private final SessionCore session;
+    private final JmsSessionState session;
     private final EponaProducer producer;
     /** Holds the properties and headers, with the type conversions of a message. */
-    private final EponaMessage template = Messages.empty();
+    private final EponaMessage template = JmsMessageFactory.empty();
 
     private SendOptions options = SendOptions.DEFAULT;
     private CompletionListener listener;
     private boolean hasBytesAsCorrelationId;
 
-    EponaContextProducer(SessionCore session) {
+    EponaContextProducer(JmsSessionState session) {
         this.session = session;
         this.producer = new EponaProducer(session, null);
     }
@@ -42,7 +42,7 @@ final class EponaContextProducer implements JMSProducer {
     public JMSProducer send(Destination destination, Message message) {
         return run(() -> {
             session.checkOpen();
-            EponaDestination to = Destinations.require(destination);
+            EponaDestination to = DestinationValidator.require(destination);
             if (message == null) {
                 throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + to.name());
             }
@@ -70,13 +70,13 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public JMSProducer send(Destination destination, String body) {
-        EponaTextMessage message = Messages.text();
+        EponaTextMessage message = JmsMessageFactory.text();
         return run(() -> message.setText(body)).send(destination, message);
     }
 
     @Override
     public JMSProducer send(Destination destination, Map<String, Object> body) {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
         return run(() -> {
                     if (body != null) {
                         for (Map.Entry<String, Object> entry : body.entrySet()) {
@@ -89,7 +89,7 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public JMSProducer send(Destination destination, byte[] body) {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         return run(() -> {
                     if (body != null) {
                         message.writeBytes(body);
@@ -100,12 +100,12 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public JMSProducer send(Destination destination, Serializable body) {
-        EponaObjectMessage message = Messages.object();
+        EponaObjectMessage message = JmsMessageFactory.object();
         return run(() -> message.setObject(body)).send(destination, message);
     }
 
-    private JMSProducer run(Unchecked.Action action) {
-        Unchecked.run(action);
+    private JMSProducer run(UncheckedJmsCalls.Action action) {
+        UncheckedJmsCalls.run(action);
         return this;
     }
 
@@ -235,57 +235,57 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public boolean propertyExists(String name) {
-        return Unchecked.get(() -> template.propertyExists(name));
+        return UncheckedJmsCalls.get(() -> template.propertyExists(name));
     }
 
     @Override
     public boolean getBooleanProperty(String name) {
-        return Unchecked.get(() -> template.getBooleanProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getBooleanProperty(name));
     }
 
     @Override
     public byte getByteProperty(String name) {
-        return Unchecked.get(() -> template.getByteProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getByteProperty(name));
     }
 
     @Override
     public short getShortProperty(String name) {
-        return Unchecked.get(() -> template.getShortProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getShortProperty(name));
     }
 
     @Override
     public int getIntProperty(String name) {
-        return Unchecked.get(() -> template.getIntProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getIntProperty(name));
     }
 
     @Override
     public long getLongProperty(String name) {
-        return Unchecked.get(() -> template.getLongProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getLongProperty(name));
     }
 
     @Override
     public float getFloatProperty(String name) {
-        return Unchecked.get(() -> template.getFloatProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getFloatProperty(name));
     }
 
     @Override
     public double getDoubleProperty(String name) {
-        return Unchecked.get(() -> template.getDoubleProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getDoubleProperty(name));
     }
 
     @Override
     public String getStringProperty(String name) {
-        return Unchecked.get(() -> template.getStringProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getStringProperty(name));
     }
 
     @Override
     public Object getObjectProperty(String name) {
-        return Unchecked.get(() -> template.getObjectProperty(name));
+        return UncheckedJmsCalls.get(() -> template.getObjectProperty(name));
     }
 
     @Override
     public Set<String> getPropertyNames() {
-        return Unchecked.get(
+        return UncheckedJmsCalls.get(
                 () -> Collections.unmodifiableSet(new LinkedHashSet<>(Collections.list(template.getPropertyNames()))));
     }
 

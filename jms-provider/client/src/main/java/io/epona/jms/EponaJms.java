@@ -28,8 +28,8 @@ public final class EponaJms {
      * @throws jakarta.jms.InvalidDestinationException if the topic is another provider's, or the position is invalid
      */
     public static Topic beginningAt(Topic topic, String point) throws JMSException {
-        if (Destinations.require(topic) instanceof EponaTopic own) {
-            return Destinations.named(point, own::from);
+        if (DestinationValidator.require(topic) instanceof EponaTopic own) {
+            return DestinationValidator.named(point, own::from);
         }
         throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, "destination is not a topic: destination=" + topic);
     }
@@ -67,7 +67,7 @@ public final class EponaJms {
         }
         try (Session session = connection.createSession()) {
             if (session instanceof EponaSession own) {
-                return own.core().link().administration().isStored(messageId);
+                return own.core().protocolSession().administration().isStored(messageId);
             }
         }
         throw JmsErrors.of(ErrorCode.NOT_SUPPORTED, "connection is another provider's: connection=" + connection);

@@ -14,14 +14,14 @@ import jakarta.jms.TopicPublisher;
 
 /** A JMS producer for queues and topics. Like its session, it is for one thread at a time. */
 final class EponaProducer implements QueueSender, TopicPublisher {
-    private final SessionCore session;
+    private final JmsSessionState session;
     /** Null if each send names its destination. */
     private final EponaDestination destination;
 
     private volatile boolean isClosed;
     private SendOptions options = SendOptions.DEFAULT;
 
-    EponaProducer(SessionCore session, EponaDestination destination) {
+    EponaProducer(JmsSessionState session, EponaDestination destination) {
         this.session = session;
         this.destination = destination;
     }
@@ -215,7 +215,7 @@ final class EponaProducer implements QueueSender, TopicPublisher {
 
     private void sendTo(EponaDestination to, Message message, SendOptions how, CompletionListener listener)
             throws JMSException {
-        session.outbox().send(this, to, message, how, listener);
+        session.sender().send(this, to, message, how, listener);
     }
 
     private EponaDestination own() throws JMSException {
@@ -231,7 +231,7 @@ final class EponaProducer implements QueueSender, TopicPublisher {
         if (destination != null) {
             throw new UnsupportedOperationException("producer already has a destination: " + destination);
         }
-        return Destinations.require(to);
+        return DestinationValidator.require(to);
     }
 
     private static CompletionListener required(CompletionListener listener) {
@@ -250,11 +250,11 @@ final class EponaProducer implements QueueSender, TopicPublisher {
     @Override
     public void close() throws JMSException {
         if (!isClosed && session.completions().isListenerOf(this)) {
-            session.completions().refuseInListener("MessageProducer.close");
+            session.completions().checkNotInListener("MessageProducer.close");
         }
         isClosed = true;
-        if (!session.completions().isOwn()) {
-            session.completions().end(session.link().closeLimit());
+        if (!session.completions().isListenerThread()) {
+            session.completions().end(session.protocolSession().closeDeadline());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.epona.jms;
 
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.ClientRuntime;
-import io.epona.jms.listener.ListenerThreads;
+import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashSet;
@@ -30,7 +30,7 @@ public final class EponaRuntime implements AutoCloseable {
     static final EponaRuntime SHARED = new EponaRuntime(ClientRuntime.SHARED);
 
     private final ClientRuntime client;
-    private final ListenerThreads threads = new ListenerThreads();
+    private final ListenerThreadPool threads = new ListenerThreadPool();
     private final Set<EponaConnection> connections = new LinkedHashSet<>();
     private boolean isClosed;
 
@@ -47,7 +47,7 @@ public final class EponaRuntime implements AutoCloseable {
         return client;
     }
 
-    ListenerThreads threads() {
+    ListenerThreadPool threads() {
         return threads;
     }
 

@@ -4,8 +4,8 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.message.EponaTextMessage;
-import io.epona.jms.message.Messages;
-import io.epona.jms.receive.SubscriptionTerms;
+import io.epona.jms.message.JmsMessageFactory;
+import io.epona.jms.receive.SubscriptionOptions;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -32,49 +32,49 @@ import java.io.Serializable;
 
 /**
  * A JMS session for all messaging domains: creates messages, producers and consumers. Its state is in its {@link
- * SessionCore}.
+ * JmsSessionState}.
  */
 final class EponaSession implements QueueSession, TopicSession {
-    private final SessionCore core;
-    private final Domain domain;
+    private final JmsSessionState core;
+    private final MessagingDomain domain;
 
-    EponaSession(SessionCore core, Domain domain) {
+    EponaSession(JmsSessionState core, MessagingDomain domain) {
         this.core = core;
         this.domain = domain;
     }
 
-    SessionCore core() {
+    JmsSessionState core() {
         return core;
     }
 
     @Override
     public BytesMessage createBytesMessage() throws JMSException {
         core.checkOpen();
-        return Messages.bytes();
+        return JmsMessageFactory.bytes();
     }
 
     @Override
     public MapMessage createMapMessage() throws JMSException {
         core.checkOpen();
-        return Messages.map();
+        return JmsMessageFactory.map();
     }
 
     @Override
     public Message createMessage() throws JMSException {
         core.checkOpen();
-        return Messages.empty();
+        return JmsMessageFactory.empty();
     }
 
     @Override
     public ObjectMessage createObjectMessage() throws JMSException {
         core.checkOpen();
-        return Messages.object();
+        return JmsMessageFactory.object();
     }
 
     @Override
     public ObjectMessage createObjectMessage(Serializable object) throws JMSException {
         core.checkOpen();
-        EponaObjectMessage message = Messages.object();
+        EponaObjectMessage message = JmsMessageFactory.object();
         message.setObject(object);
         return message;
     }
@@ -82,19 +82,19 @@ final class EponaSession implements QueueSession, TopicSession {
     @Override
     public StreamMessage createStreamMessage() throws JMSException {
         core.checkOpen();
-        return Messages.stream();
+        return JmsMessageFactory.stream();
     }
 
     @Override
     public TextMessage createTextMessage() throws JMSException {
         core.checkOpen();
-        return Messages.text();
+        return JmsMessageFactory.text();
     }
 
     @Override
     public TextMessage createTextMessage(String text) throws JMSException {
         core.checkOpen();
-        EponaTextMessage message = Messages.text();
+        EponaTextMessage message = JmsMessageFactory.text();
         message.setText(text);
         return message;
     }
@@ -154,7 +154,7 @@ final class EponaSession implements QueueSession, TopicSession {
      */
     @Override
     public void run() {
-        Unchecked.run(() -> {
+        UncheckedJmsCalls.run(() -> {
             core.checkOpen();
             core.loaded().run();
         });
@@ -162,27 +162,27 @@ final class EponaSession implements QueueSession, TopicSession {
 
     @Override
     public Queue createQueue(String name) throws JMSException {
-        domain.refuse(Domain.TOPICS, "createQueue");
+        domain.rejectIf(MessagingDomain.TOPICS, "createQueue");
         core.checkOpen();
-        return Destinations.named(name, EponaQueue::new);
+        return DestinationValidator.named(name, EponaQueue::new);
     }
 
     @Override
     public Topic createTopic(String name) throws JMSException {
-        domain.refuse(Domain.QUEUES, "createTopic");
+        domain.rejectIf(MessagingDomain.QUEUES, "createTopic");
         core.checkOpen();
-        return Destinations.named(name, EponaTopic::new);
+        return DestinationValidator.named(name, EponaTopic::new);
     }
 
     @Override
     public TemporaryQueue createTemporaryQueue() throws JMSException {
-        domain.refuse(Domain.TOPICS, "createTemporaryQueue");
+        domain.rejectIf(MessagingDomain.TOPICS, "createTemporaryQueue");
         return core.temporaries().createQueue();
     }
 
     @Override
     public TemporaryTopic createTemporaryTopic() throws JMSException {
-        domain.refuse(Domain.QUEUES, "createTemporaryTopic");
+        domain.rejectIf(MessagingDomain.QUEUES, "createTemporaryTopic");
         return core.temporaries().createTopic();
     }
 
@@ -194,11 +194,11 @@ final class EponaSession implements QueueSession, TopicSession {
     /** Blocks until the broker has accepted the selector. */
     @Override
     public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
-        domain.refuse(Domain.TOPICS, "createBrowser");
-        EponaQueue own = Destinations.requireQueue(queue);
+        domain.rejectIf(MessagingDomain.TOPICS, "createBrowser");
+        EponaQueue own = DestinationValidator.requireQueue(queue);
         core.checkOpen();
-        String sent = Selectors.require(selector);
-        core.link().browsing().check(own.name(), sent);
+        String sent = SelectorValidator.require(selector);
+        core.protocolSession().browsing().check(own.name(), sent);
         return new EponaBrowser(core, own, sent);
     }
 
@@ -219,7 +219,7 @@ final class EponaSession implements QueueSession, TopicSession {
 
     private EponaProducer producer(Destination destination) throws JMSException {
         core.checkOpen();
-        return new EponaProducer(core, destination == null ? null : Destinations.require(destination));
+        return new EponaProducer(core, destination == null ? null : DestinationValidator.require(destination));
     }
 
     @Override
@@ -235,7 +235,7 @@ final class EponaSession implements QueueSession, TopicSession {
     @Override
     public MessageConsumer createConsumer(Destination destination, String selector, boolean isNoLocal)
             throws JMSException {
-        return core.openConsumer(Destinations.require(destination), selector, isNoLocal);
+        return core.openConsumer(DestinationValidator.require(destination), selector, isNoLocal);
     }
 
     @Override
@@ -245,7 +245,7 @@ final class EponaSession implements QueueSession, TopicSession {
 
     @Override
     public QueueReceiver createReceiver(Queue queue, String selector) throws JMSException {
-        return core.openConsumer(Destinations.require(queue), selector, false);
+        return core.openConsumer(DestinationValidator.require(queue), selector, false);
     }
 
     @Override
@@ -255,7 +255,7 @@ final class EponaSession implements QueueSession, TopicSession {
 
     @Override
     public TopicSubscriber createSubscriber(Topic topic, String selector, boolean isNoLocal) throws JMSException {
-        return core.openConsumer(Destinations.require(topic), selector, isNoLocal);
+        return core.openConsumer(DestinationValidator.require(topic), selector, isNoLocal);
     }
 
     @Override
@@ -266,8 +266,8 @@ final class EponaSession implements QueueSession, TopicSession {
     @Override
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
-        domain.refuse(Domain.QUEUES, "createDurableSubscriber");
-        return core.openConsumer(Destinations.require(topic), name, selector, SubscriptionTerms.durable(isNoLocal));
+        domain.rejectIf(MessagingDomain.QUEUES, "createDurableSubscriber");
+        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
     }
 
     @Override
@@ -278,8 +278,8 @@ final class EponaSession implements QueueSession, TopicSession {
     @Override
     public MessageConsumer createDurableConsumer(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
-        domain.refuse(Domain.QUEUES, "createDurableConsumer");
-        return core.openConsumer(Destinations.require(topic), name, selector, SubscriptionTerms.durable(isNoLocal));
+        domain.rejectIf(MessagingDomain.QUEUES, "createDurableConsumer");
+        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
     }
 
     @Override
@@ -289,8 +289,8 @@ final class EponaSession implements QueueSession, TopicSession {
 
     @Override
     public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
-        domain.refuse(Domain.QUEUES, "createSharedConsumer");
-        return core.openConsumer(Destinations.require(topic), name, selector, SubscriptionTerms.SHARED);
+        domain.rejectIf(MessagingDomain.QUEUES, "createSharedConsumer");
+        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED);
     }
 
     @Override
@@ -300,13 +300,13 @@ final class EponaSession implements QueueSession, TopicSession {
 
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
-        domain.refuse(Domain.QUEUES, "createSharedDurableConsumer");
-        return core.openConsumer(Destinations.require(topic), name, selector, SubscriptionTerms.SHARED_DURABLE);
+        domain.rejectIf(MessagingDomain.QUEUES, "createSharedDurableConsumer");
+        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED_DURABLE);
     }
 
     @Override
     public void unsubscribe(String name) throws JMSException {
-        domain.refuse(Domain.QUEUES, "unsubscribe");
+        domain.rejectIf(MessagingDomain.QUEUES, "unsubscribe");
         core.unsubscribe(name);
     }
 }

@@ -32,23 +32,23 @@ final class EponaXAConnection implements XAQueueConnection, XATopicConnection {
         return connection;
     }
 
-    private EponaXASession open(Domain domain) throws JMSException {
-        return new EponaXASession(connection.openExternal(domain));
+    private EponaXASession open(MessagingDomain domain) throws JMSException {
+        return new EponaXASession(connection.openXaSession(domain));
     }
 
     @Override
     public XASession createXASession() throws JMSException {
-        return open(Domain.ANY);
+        return open(MessagingDomain.ANY);
     }
 
     @Override
     public XAQueueSession createXAQueueSession() throws JMSException {
-        return open(Domain.QUEUES);
+        return open(MessagingDomain.QUEUES);
     }
 
     @Override
     public XATopicSession createXATopicSession() throws JMSException {
-        return open(Domain.TOPICS);
+        return open(MessagingDomain.TOPICS);
     }
 
     @Override

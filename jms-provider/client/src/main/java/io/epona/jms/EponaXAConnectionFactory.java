@@ -160,12 +160,12 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
 
     @Override
     public PoolableXAContext createXAContext() {
-        return Unchecked.get(() -> context(plain.createConnection()));
+        return UncheckedJmsCalls.get(() -> context(plain.createConnection()));
     }
 
     @Override
     public PoolableXAContext createXAContext(String userName, String password) {
-        return Unchecked.get(() -> context(plain.createConnection(userName, password)));
+        return UncheckedJmsCalls.get(() -> context(plain.createConnection(userName, password)));
     }
 
     @Override

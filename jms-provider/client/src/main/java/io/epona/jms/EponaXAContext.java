@@ -37,7 +37,7 @@ final class EponaXAContext implements PoolableXAContext {
     @Override
     public synchronized XAResource getXAResource() {
         if (resource == null) {
-            resource = Unchecked.get(() -> EponaXAResource.of(context.session().core()));
+            resource = UncheckedJmsCalls.get(() -> EponaXAResource.of(context.session().core()));
         }
         return resource;
     }
@@ -45,7 +45,7 @@ final class EponaXAContext implements PoolableXAContext {
     @Override
     public boolean hasFailed() {
         try {
-            return context.session().core().link().branches().hasFailed();
+            return context.session().core().protocolSession().branches().hasFailed();
         } catch (JMSException e) {
             // The context is closed, or could not even open its session.
             return true;
@@ -54,7 +54,7 @@ final class EponaXAContext implements PoolableXAContext {
 
     @Override
     public void forgetEndedBranch() {
-        Unchecked.run(() -> context.session().core().link().branches().forgetEndedBranch());
+        UncheckedJmsCalls.run(() -> context.session().core().protocolSession().branches().forgetEndedBranch());
     }
 
     @Override

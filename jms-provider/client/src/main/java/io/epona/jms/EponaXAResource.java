@@ -1,8 +1,8 @@
 package io.epona.jms;
 
-import io.epona.jms.branch.ListedBranch;
-import io.epona.jms.branch.SessionBranches;
-import io.epona.jms.link.ClientLink;
+import io.epona.jms.branch.XaBranchInfo;
+import io.epona.jms.branch.SessionXaBranches;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
@@ -21,11 +21,11 @@ import javax.transaction.xa.Xid;
 final class EponaXAResource implements XAResource {
     private static final Xid[] NONE = new Xid[0];
     private static final int SCAN_FLAGS = TMSTARTRSCAN | TMENDRSCAN;
-    private static final long USUAL_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(5);
+    private static final long DEFAULT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(5);
 
-    private final SessionCore core;
-    private final ClientLink link;
-    private final SessionBranches branches;
+    private final JmsSessionState core;
+    private final ResumableConnection link;
+    private final SessionXaBranches branches;
     /** 0 for the broker's default. */
     private volatile int timeoutSeconds;
     /** The broker's default; 0 until it has been queried. */
@@ -33,16 +33,16 @@ final class EponaXAResource implements XAResource {
 
     private volatile boolean isScanning;
 
-    private EponaXAResource(SessionCore core) {
+    private EponaXAResource(JmsSessionState core) {
         this.core = core;
         this.link = core.connectionLink();
-        this.branches = core.link().branches();
+        this.branches = core.protocolSession().branches();
     }
 
     /** Creates the resource and registers it with the session. */
-    static EponaXAResource of(SessionCore core) {
+    static EponaXAResource of(JmsSessionState core) {
         EponaXAResource resource = new EponaXAResource(core);
-        core.link().branches().setResource(resource);
+        core.protocolSession().branches().setResource(resource);
         return resource;
     }
 
@@ -97,7 +97,7 @@ final class EponaXAResource implements XAResource {
                     branch,
                     kind,
                     TimeUnit.SECONDS.toMillis(timeoutSeconds),
-                    core.thread().isCurrent());
+                    core.dispatcher().isCurrent());
             return null;
         });
     }
@@ -156,7 +156,7 @@ final class EponaXAResource implements XAResource {
         if (!isStart) {
             return NONE;
         }
-        return call(() -> branches.list(false).stream().map(ListedBranch::xid).toArray(Xid[]::new));
+        return call(() -> branches.list(false).stream().map(XaBranchInfo::xid).toArray(Xid[]::new));
     }
 
     @Override
@@ -174,9 +174,9 @@ final class EponaXAResource implements XAResource {
         if (seconds == 0 && defaultSeconds == 0) {
             long askedMs = call(() -> {
                 core.checkOpen();
-                return branches.askDefaultTimeoutMs();
+                return branches.queryDefaultTimeoutMs();
             });
-            long knownMs = askedMs == 0 ? USUAL_TIMEOUT_MS : askedMs;
+            long knownMs = askedMs == 0 ? DEFAULT_TIMEOUT_MS : askedMs;
             defaultSeconds = (int) Math.min(Integer.MAX_VALUE, (knownMs + 999) / 1000);
         }
         return seconds == 0 ? defaultSeconds : seconds;

@@ -3,8 +3,8 @@ package io.epona.jms;
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaTextMessage;
-import io.epona.jms.message.MessageEncoder;
-import io.epona.jms.message.Messages;
+import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.message.JmsMessageFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeDecoder;
@@ -172,12 +172,12 @@ public final class FakeBroker implements AutoCloseable {
 
     static byte[] encoded(String text) {
         try {
-            EponaTextMessage message = Messages.text();
+            EponaTextMessage message = JmsMessageFactory.text();
             message.setText(text);
             message.setJMSDestination(new EponaQueue("orders"));
             message.setJMSDeliveryMode(DeliveryMode.PERSISTENT);
             NioBuffer buffer = NioBuffer.growable(256);
-            int length = new MessageEncoder().encode(message, buffer, 0);
+            int length = new JmsMessageEncoder().encode(message, buffer, 0);
             return Arrays.copyOf(buffer.byteArray(), length);
         } catch (JMSException e) {
             throw new AssertionError(e);

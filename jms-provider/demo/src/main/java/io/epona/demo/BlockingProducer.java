@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Sends persistent messages to several destinations in turn, and waits for each to be confirmed. */
-final class BlockingProducer implements Worker.Job {
-    private final Load load;
+final class BlockingProducer implements LoadWorker.Job {
+    private final LoadContext load;
     private final List<SentStream> streams;
 
-    BlockingProducer(Load load, List<SentStream> streams) {
+    BlockingProducer(LoadContext load, List<SentStream> streams) {
         this.load = load;
         this.streams = streams;
     }
@@ -22,7 +22,7 @@ final class BlockingProducer implements Worker.Job {
         try (Connection connection = load.factory().createConnection();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
                 MessageProducer producer = session.createProducer(null)) {
-            Pace pace = new Pace(load.intervalNs());
+            SendPacer pace = new SendPacer(load.intervalNs());
             for (int i = 0; isRunning.getAsBoolean(); i = (i + 1) % streams.size()) {
                 send(session, producer, streams.get(i), pace.awaitNext(isRunning));
             }
@@ -33,9 +33,9 @@ final class BlockingProducer implements Worker.Job {
         int sequence = stream.next();
         // If this throws, the outcome stays unknown.
         producer.send(
-                Load.destination(session, stream.destination()),
+                LoadContext.destination(session, stream.destination()),
                 load.message(session, stream, sequence, System.nanoTime()));
-        stream.settle(sequence, Outcome.CONFIRMED);
+        stream.settle(sequence, SendOutcome.CONFIRMED);
         load.confirmedSend(dueNs);
     }
 }

@@ -9,20 +9,20 @@ import org.HdrHistogram.Histogram;
 /** Prints the demo's progress once a second, and the ledger at the end. Times are relative to the start. */
 final class DemoReport {
     private final PrintWriter out;
-    private final Ledger ledger;
+    private final DeliveryLedger ledger;
     private long startNs = System.nanoTime();
     private long lastNs = startNs;
     private long lastConfirmed;
     private double sendingSeconds;
     private String rateAsked = "";
 
-    DemoReport(PrintWriter out, Ledger ledger) {
+    DemoReport(PrintWriter out, DeliveryLedger ledger) {
         this.out = out;
         this.ledger = ledger;
     }
 
     void begin(DemoSettings settings, List<String> brokers, Path directory) {
-        print("4 producers (2 wait for each send, 2 send transactions of %d), 4 queues,", Demo.BATCH);
+        print("4 producers (2 wait for each send, 2 send transactions of %d), 4 queues,", FailoverDemo.BATCH);
         print(
                 "4 consumers (2 acknowledge each message, 2 in transactions), %,d bytes a message",
                 settings.bodyLength());
@@ -53,7 +53,7 @@ final class DemoReport {
         sendingSeconds = (System.nanoTime() - startNs) / 1e9;
     }
 
-    void end(Findings findings, SendLatencies latencies, Outage outage, List<String> failures) {
+    void end(LedgerFindings findings, SendLatencies latencies, OutageTimer outage, List<String> failures) {
         print("");
         print("Ledger");
         count("sent", findings.sent(), "");

@@ -10,7 +10,7 @@ final class LedgerCheck {
     private static final int EXAMPLE_LIMIT = 5;
 
     private final List<SentStream> streams;
-    private final List<Ledger.Subscription> subscriptions;
+    private final List<DeliveryLedger.Subscription> subscriptions;
     private final List<List<SentBatch.Entry>> unknownTransactions;
     /** Whether a message reached any consumer, by stream and sequence. */
     private final Map<SentStream, boolean[]> arrived = new HashMap<>();
@@ -25,7 +25,7 @@ final class LedgerCheck {
 
     LedgerCheck(
             List<SentStream> streams,
-            List<Ledger.Subscription> subscriptions,
+            List<DeliveryLedger.Subscription> subscriptions,
             List<List<SentBatch.Entry>> unknownTransactions) {
         this.streams = streams;
         this.subscriptions = subscriptions;
@@ -33,8 +33,8 @@ final class LedgerCheck {
         streams.forEach(stream -> arrived.put(stream, new boolean[stream.count()]));
     }
 
-    Findings run() {
-        for (Ledger.Subscription subscription : subscriptions) {
+    LedgerFindings run() {
+        for (DeliveryLedger.Subscription subscription : subscriptions) {
             checkSubscription(subscription);
         }
         for (SentStream stream : streams) {
@@ -43,11 +43,11 @@ final class LedgerCheck {
             }
         }
         unknownTransactions.forEach(this::checkWhole);
-        return new Findings(
+        return new LedgerFindings(
                 streams.stream().mapToLong(SentStream::count).sum(),
-                countOutcomes(Outcome.CONFIRMED),
-                countOutcomes(Outcome.ROLLED_BACK),
-                countOutcomes(Outcome.UNKNOWN),
+                countOutcomes(SendOutcome.CONFIRMED),
+                countOutcomes(SendOutcome.ROLLED_BACK),
+                countOutcomes(SendOutcome.UNKNOWN),
                 consumed,
                 lost,
                 duplicated,
@@ -57,7 +57,7 @@ final class LedgerCheck {
                 List.copyOf(examples));
     }
 
-    private void checkSubscription(Ledger.Subscription subscription) {
+    private void checkSubscription(DeliveryLedger.Subscription subscription) {
         Map<Integer, StreamTally> tallies = new HashMap<>();
         boolean isShared = subscription.logs().size() > 1;
         for (SentStream stream : streams) {
@@ -77,13 +77,13 @@ final class LedgerCheck {
         tallies.values().forEach(tally -> checkConfirmed(subscription, tally));
     }
 
-    private void checkConfirmed(Ledger.Subscription subscription, StreamTally tally) {
+    private void checkConfirmed(DeliveryLedger.Subscription subscription, StreamTally tally) {
         SentStream stream = tally.stream();
         for (int sequence = 0; sequence < stream.count(); sequence++) {
             if (tally.consumedCount(sequence) > 1) {
                 duplicated += tally.consumedCount(sequence) - 1;
                 example("duplicated", subscription, stream.name(sequence));
-            } else if (stream.outcome(sequence) == Outcome.CONFIRMED && !tally.mayBeConsumed(sequence)) {
+            } else if (stream.outcome(sequence) == SendOutcome.CONFIRMED && !tally.mayBeConsumed(sequence)) {
                 lost++;
                 example("lost", subscription, stream.name(sequence));
             }
@@ -93,7 +93,7 @@ final class LedgerCheck {
 
     private void checkUnheard(SentStream stream) {
         for (int sequence = 0; sequence < stream.count(); sequence++) {
-            if (stream.outcome(sequence) == Outcome.CONFIRMED) {
+            if (stream.outcome(sequence) == SendOutcome.CONFIRMED) {
                 lost++;
             }
         }
@@ -111,7 +111,7 @@ final class LedgerCheck {
         }
     }
 
-    private long countOutcomes(Outcome outcome) {
+    private long countOutcomes(SendOutcome outcome) {
         long count = 0;
         for (SentStream stream : streams) {
             for (int sequence = 0; sequence < stream.count(); sequence++) {
@@ -121,7 +121,7 @@ final class LedgerCheck {
         return count;
     }
 
-    private void example(String fault, Ledger.Subscription subscription, String message) {
+    private void example(String fault, DeliveryLedger.Subscription subscription, String message) {
         addExample(fault + ": " + message + " subscription=" + subscription.name());
     }
 
@@ -134,40 +134,40 @@ final class LedgerCheck {
     /** Collects the requeued messages. */
     private record ReturnReader(Map<Integer, StreamTally> tallies) implements ReceivedLog.Reader {
         @Override
-        public void delivery(int stream, int sequence, Settlement settlement) {
+        public void delivery(int stream, int sequence, DeliverySettlement settlement) {
             StreamTally tally = tallies.get(stream);
-            if (settlement != Settlement.CONSUMED && tally != null && tally.wasSent(sequence)) {
+            if (settlement != DeliverySettlement.CONSUMED && tally != null && tally.wasSent(sequence)) {
                 tally.addReturn(sequence, settlement);
             }
         }
 
         @Override
-        public void settled(Settlement settlement) {
+        public void settled(DeliverySettlement settlement) {
             // A return is a return whatever else was settled with it.
         }
     }
 
     /** Checks each delivery of one log. */
     private final class DeliveryReader implements ReceivedLog.Reader {
-        private final Ledger.Subscription subscription;
+        private final DeliveryLedger.Subscription subscription;
         private final Map<Integer, StreamTally> tallies;
 
-        DeliveryReader(Ledger.Subscription subscription, Map<Integer, StreamTally> tallies) {
+        DeliveryReader(DeliveryLedger.Subscription subscription, Map<Integer, StreamTally> tallies) {
             this.subscription = subscription;
             this.tallies = tallies;
         }
 
         @Override
-        public void delivery(int stream, int sequence, Settlement settlement) {
+        public void delivery(int stream, int sequence, DeliverySettlement settlement) {
             StreamTally tally = tallies.get(stream);
-            consumed += settlement == Settlement.CONSUMED ? 1 : 0;
+            consumed += settlement == DeliverySettlement.CONSUMED ? 1 : 0;
             if (tally == null || !tally.wasSent(sequence)) {
                 phantom++;
                 example("never sent", subscription, "stream=" + stream + " sequence=" + sequence);
                 return;
             }
             String name = tally.stream().name(sequence);
-            if (tally.stream().outcome(sequence) == Outcome.ROLLED_BACK) {
+            if (tally.stream().outcome(sequence) == SendOutcome.ROLLED_BACK) {
                 phantom++;
                 example("rolled back", subscription, name);
             }
@@ -175,7 +175,7 @@ final class LedgerCheck {
                 reordered++;
                 example("reordered", subscription, name);
             }
-            if (settlement != Settlement.CONSUMED && tally.isConsumedHere(sequence)) {
+            if (settlement != DeliverySettlement.CONSUMED && tally.isConsumedHere(sequence)) {
                 duplicated++;
                 example("delivered again", subscription, name);
             }
@@ -183,8 +183,8 @@ final class LedgerCheck {
         }
 
         @Override
-        public void settled(Settlement settlement) {
-            if (settlement != Settlement.CONSUMED) {
+        public void settled(DeliverySettlement settlement) {
+            if (settlement != DeliverySettlement.CONSUMED) {
                 tallies.values().forEach(StreamTally::endReturn);
             }
         }

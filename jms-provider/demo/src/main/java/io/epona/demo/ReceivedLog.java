@@ -9,23 +9,23 @@ import java.util.Arrays;
 final class ReceivedLog {
     /** Reads a log from its start. */
     interface Reader {
-        void delivery(int stream, int sequence, Settlement settlement);
+        void delivery(int stream, int sequence, DeliverySettlement settlement);
 
         /** The deliveries since the last call were settled together. */
-        void settled(Settlement settlement);
+        void settled(DeliverySettlement settlement);
     }
 
-    private static final Settlement[] SETTLEMENTS = Settlement.values();
+    private static final DeliverySettlement[] SETTLEMENTS = DeliverySettlement.values();
     private static final int INITIAL_CAPACITY = 1024;
     /** No delivery: a stream's id and a sequence are never negative. */
     private static final long BATCH_END = Long.MIN_VALUE;
 
-    private final Ledger ledger;
+    private final DeliveryLedger ledger;
     private long[] entries = new long[INITIAL_CAPACITY];
     private int count;
     private int batchStart;
 
-    ReceivedLog(Ledger ledger) {
+    ReceivedLog(DeliveryLedger ledger) {
         this.ledger = ledger;
     }
 
@@ -40,11 +40,11 @@ final class ReceivedLog {
     }
 
     /** Ends all open deliveries together. */
-    void settle(Settlement settlement) {
+    void settle(DeliverySettlement settlement) {
         int settledCount = openCount();
         append(BATCH_END + settlement.ordinal());
         batchStart = count;
-        ledger.countDelivered(settlement == Settlement.CONSUMED ? settledCount : 0);
+        ledger.countDelivered(settlement == DeliverySettlement.CONSUMED ? settledCount : 0);
     }
 
     /** Reads all that was settled; what is still open is read as unknown. */
@@ -55,7 +55,7 @@ final class ReceivedLog {
             while (end < count && entries[end] >= 0) {
                 end++;
             }
-            Settlement settlement = end < count ? SETTLEMENTS[(int) (entries[end] - BATCH_END)] : Settlement.UNKNOWN;
+            DeliverySettlement settlement = end < count ? SETTLEMENTS[(int) (entries[end] - BATCH_END)] : DeliverySettlement.UNKNOWN;
             for (int i = start; i < end; i++) {
                 reader.delivery((int) (entries[i] >>> Integer.SIZE), (int) entries[i], settlement);
             }

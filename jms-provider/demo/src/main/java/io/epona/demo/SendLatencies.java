@@ -10,11 +10,11 @@ import org.HdrHistogram.Histogram;
 final class SendLatencies {
     private static final int SIGNIFICANT_DIGITS = 3;
 
-    private final Outage outage;
+    private final OutageTimer outage;
     private final Histogram steady = new ConcurrentHistogram(SIGNIFICANT_DIGITS);
     private final Histogram interrupted = new ConcurrentHistogram(SIGNIFICANT_DIGITS);
 
-    SendLatencies(Outage outage) {
+    SendLatencies(OutageTimer outage) {
         this.outage = outage;
     }
 

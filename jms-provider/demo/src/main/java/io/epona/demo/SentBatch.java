@@ -8,10 +8,10 @@ final class SentBatch {
     /** One message of the batch. */
     record Entry(SentStream stream, int sequence) {}
 
-    private final Ledger ledger;
+    private final DeliveryLedger ledger;
     private List<Entry> entries = new ArrayList<>();
 
-    SentBatch(Ledger ledger) {
+    SentBatch(DeliveryLedger ledger) {
         this.ledger = ledger;
     }
 
@@ -27,11 +27,11 @@ final class SentBatch {
     }
 
     /** Ends the transaction and begins the next one. */
-    void settle(Outcome outcome) {
+    void settle(SendOutcome outcome) {
         for (Entry entry : entries) {
             entry.stream().settle(entry.sequence(), outcome);
         }
-        if (outcome == Outcome.UNKNOWN) {
+        if (outcome == SendOutcome.UNKNOWN) {
             ledger.addUnknown(entries);
         }
         entries = new ArrayList<>();

@@ -7,19 +7,19 @@ import java.util.Arrays;
  * that thread has ended.
  */
 final class SentStream {
-    private static final Outcome[] OUTCOMES = Outcome.values();
+    private static final SendOutcome[] OUTCOMES = SendOutcome.values();
     private static final int INITIAL_CAPACITY = 1024;
     /** At destinations whose names end so, what a producer sends is a group. */
     private static final String GROUPS = ".groups";
 
-    private final Ledger ledger;
+    private final DeliveryLedger ledger;
     private final int id;
     private final String producer;
     private final String destination;
     private byte[] outcomes = new byte[INITIAL_CAPACITY];
     private int count;
 
-    SentStream(Ledger ledger, int id, String producer, String destination) {
+    SentStream(DeliveryLedger ledger, int id, String producer, String destination) {
         this.ledger = ledger;
         this.id = id;
         this.producer = producer;
@@ -53,15 +53,15 @@ final class SentStream {
         return count++;
     }
 
-    void settle(int sequence, Outcome outcome) {
-        assert outcome(sequence) == Outcome.UNKNOWN : "settled twice: " + name(sequence);
+    void settle(int sequence, SendOutcome outcome) {
+        assert outcome(sequence) == SendOutcome.UNKNOWN : "settled twice: " + name(sequence);
         outcomes[sequence] = (byte) outcome.ordinal();
-        if (outcome == Outcome.CONFIRMED) {
+        if (outcome == SendOutcome.CONFIRMED) {
             ledger.countConfirmed(destination);
         }
     }
 
-    Outcome outcome(int sequence) {
+    SendOutcome outcome(int sequence) {
         return OUTCOMES[outcomes[sequence]];
     }
 

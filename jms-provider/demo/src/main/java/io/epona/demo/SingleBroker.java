@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** One broker, which is started again on the same directory and port. */
-final class SingleBroker implements Victim {
+final class SingleBroker implements KillableBroker {
     private final BrokerProcess.Launch launch;
     private BrokerProcess broker;
     private boolean isClosed;
@@ -48,7 +48,7 @@ final class SingleBroker implements Victim {
     }
 
     @Override
-    public String revive() throws IOException, InterruptedException {
+    public String restart() throws IOException, InterruptedException {
         start();
         return "broker started again on the same directory: pid=" + broker.pid() + ", ready in " + broker.readyMs()
                 + " ms";

@@ -56,9 +56,9 @@ final class StreamTally {
         return consumedCounts[sequence] > 0 || (flags[sequence] & MAY_BE_CONSUMED) != 0;
     }
 
-    void addReturn(int sequence, Settlement settlement) {
+    void addReturn(int sequence, DeliverySettlement settlement) {
         flags[sequence] |= RETURNED;
-        if (settlement == Settlement.UNKNOWN) {
+        if (settlement == DeliverySettlement.UNKNOWN) {
             flags[sequence] |= MAY_BE_CONSUMED;
         }
     }
@@ -75,9 +75,9 @@ final class StreamTally {
         return sequence < latest && consumedCounts[sequence] == 0 && !mayComeLate;
     }
 
-    void addDelivery(int sequence, Settlement settlement) {
+    void addDelivery(int sequence, DeliverySettlement settlement) {
         latest = Math.max(latest, sequence);
-        if (settlement == Settlement.CONSUMED) {
+        if (settlement == DeliverySettlement.CONSUMED) {
             consumedCounts[sequence]++;
             consumers[sequence] = log;
         } else {

@@ -9,13 +9,13 @@ import jakarta.jms.TransactionRolledBackException;
 import java.util.function.BooleanSupplier;
 
 /** Receives from a queue in transactions, and rolls one of them back now and then. */
-final class TransactedConsumer implements Worker.Job {
-    private final Load load;
+final class TransactedConsumer implements LoadWorker.Job {
+    private final LoadContext load;
     private final String destination;
     private final ReceivedLog log;
     private int transactionCount;
 
-    TransactedConsumer(Load load, String destination) {
+    TransactedConsumer(LoadContext load, String destination) {
         this.load = load;
         this.destination = destination;
         log = load.ledger().log(destination, destination);
@@ -25,10 +25,10 @@ final class TransactedConsumer implements Worker.Job {
     public void run(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.factory().createConnection();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
-                MessageConsumer consumer = session.createConsumer(Load.destination(session, destination))) {
+                MessageConsumer consumer = session.createConsumer(LoadContext.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
-                Message message = consumer.receive(AutoConsumer.POLL_MS);
+                Message message = consumer.receive(AutoAcknowledgeConsumer.POLL_MS);
                 if (message != null) {
                     load.delivered(log, message);
                 }
@@ -37,23 +37,23 @@ final class TransactedConsumer implements Worker.Job {
                 }
             }
             session.rollback();
-            log.settle(Settlement.RETURNED);
+            log.settle(DeliverySettlement.RETURNED);
         } finally {
-            log.settle(Settlement.UNKNOWN);
+            log.settle(DeliverySettlement.UNKNOWN);
         }
     }
 
     private void end(Session session) throws JMSException {
-        if (++transactionCount % Load.ROLLBACK_INTERVAL == 0) {
+        if (++transactionCount % LoadContext.ROLLBACK_INTERVAL == 0) {
             session.rollback();
-            log.settle(Settlement.RETURNED);
+            log.settle(DeliverySettlement.RETURNED);
             return;
         }
         try {
             session.commit();
-            log.settle(Settlement.CONSUMED);
+            log.settle(DeliverySettlement.CONSUMED);
         } catch (TransactionRolledBackException e) {
-            log.settle(Settlement.RETURNED);
+            log.settle(DeliverySettlement.RETURNED);
         }
     }
 }

@@ -1,5 +1,5 @@
 /**
  * The failover demo, and the ledger and process control that the system tests share with it. Entry type: {@link
- * io.epona.demo.Demo}. Each worker has its own thread and connection.
+ * io.epona.demo.FailoverDemo}. Each worker has its own thread and connection.
  */
 package io.epona.demo;

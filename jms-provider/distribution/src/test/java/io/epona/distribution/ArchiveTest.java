@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.config.Configuration;
+import io.epona.server.config.ServerConfiguration;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ class ArchiveTest {
     @BeforeAll
     static void unpack() throws IOException, InterruptedException {
         Path installed = Files.createDirectories(directory.resolve("with a space"));
-        Command.run(installed, "tar", "xzf", System.getProperty("epona.archive"));
+        ShellCommand.run(installed, "tar", "xzf", System.getProperty("epona.archive"));
         try (Stream<Path> files = Files.list(installed)) {
             home = files.filter(Files::isDirectory).findFirst().orElseThrow();
         }
@@ -51,18 +51,18 @@ class ArchiveTest {
 
     @Test
     void shouldHaveTheMessagesStillAfterAStopAndAStart() throws IOException, InterruptedException {
-        try (Command broker = startBroker()) {
+        try (ShellCommand broker = startBroker()) {
             String url = broker.awaitReady();
             Path orders = Files.writeString(scratch.resolve("orders.txt"), "two horses\n");
-            Command.run(scratch, epona, "send", "queue://orders", "--file", orders.toString(), "--url", url);
+            ShellCommand.run(scratch, epona, "send", "queue://orders", "--file", orders.toString(), "--url", url);
 
             assertEquals(0, broker.terminate());
             assertEquals("Epona stopped", broker.out().get(1));
         }
-        try (Command broker = startBroker()) {
+        try (ShellCommand broker = startBroker()) {
             String url = broker.awaitReady();
 
-            assertEquals(List.of("two horses"), Command.run(scratch, epona, "receive", "queue://orders", "--url", url));
+            assertEquals(List.of("two horses"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
         }
     }
 
@@ -78,24 +78,24 @@ class ArchiveTest {
                 }
                 """);
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        try (Command broker = startBroker()) {
+        try (ShellCommand broker = startBroker()) {
             String url = broker.awaitReady();
 
-            Command.run(scratch, java, "-cp", home + "/javax/lib/*", program.toString(), url);
+            ShellCommand.run(scratch, java, "-cp", home + "/javax/lib/*", program.toString(), url);
 
-            assertEquals(List.of("a cart"), Command.run(scratch, epona, "receive", "queue://orders", "--url", url));
+            assertEquals(List.of("a cart"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
         }
     }
 
-    private Command startBroker() throws IOException {
+    private ShellCommand startBroker() throws IOException {
         Path settings = home.resolve("conf/epona.properties");
-        return Command.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString());
+        return ShellCommand.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString());
     }
 
     @Test
     void shouldHandOptionsToTheJvm() throws IOException, InterruptedException {
         Map<String, String> variables = Map.of("EPONA_JAVA_OPTS", "-Dslf4j.internal.verbosity=ERROR -showversion");
-        try (Command version = Command.start(scratch, variables, epona, "--version")) {
+        try (ShellCommand version = ShellCommand.start(scratch, variables, epona, "--version")) {
             assertEquals(0, version.exitCode());
             assertTrue(version.err().toString().contains("version \""), () -> "stderr=" + version.err());
         }
@@ -131,7 +131,7 @@ class ArchiveTest {
 
     private void assertRefused(String reason, Object path) throws IOException, InterruptedException {
         Map<String, String> variables = Map.of("PATH", path.toString(), "JAVA_HOME", "");
-        try (Command refused = Command.start(scratch, variables, epona, "run")) {
+        try (ShellCommand refused = ShellCommand.start(scratch, variables, epona, "run")) {
             assertNotEquals(0, refused.exitCode());
             assertEquals(
                     List.of("epona: needs Java 17 or later (JAVA_HOME or java on the PATH): " + reason), refused.err());
@@ -147,8 +147,8 @@ class ArchiveTest {
                     .formatted(port, port - 10, port - 20);
             Path settings = Files.writeString(
                     scratch.resolve("node.properties"), "\uFEFF" + members, StandardCharsets.UTF_16LE);
-            try (Command node =
-                    Command.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
+            try (ShellCommand node =
+                    ShellCommand.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
                 assertNotEquals(0, node.exitCode());
                 assertTrue(
                         node.err().toString().contains("cannot listen for other nodes"), () -> "stderr=" + node.err());
@@ -163,12 +163,12 @@ class ArchiveTest {
                 .map(line -> line.replaceFirst("^#(?=[\\w.#]+=.)", ""))
                 .toList();
 
-        Configuration read = Configuration.read(Files.write(scratch.resolve("all.properties"), all));
+        ServerConfiguration read = ServerConfiguration.read(Files.write(scratch.resolve("all.properties"), all));
 
         assertEquals(
-                Configuration.defaults().lines(), Configuration.read(settings).lines());
+                ServerConfiguration.defaults().lines(), ServerConfiguration.read(settings).lines());
         assertEquals(
-                Configuration.defaults().destinations().policy("any"),
+                ServerConfiguration.defaults().destinations().policy("any"),
                 read.destinations().policy("any"));
     }
 
@@ -203,7 +203,7 @@ class ArchiveTest {
     @Test
     void shouldNotSayWhoMadeItAndWhen() throws IOException, InterruptedException {
         List<String> heads =
-                Command.run(scratch, "tar", "tvzf", System.getProperty("epona.archive"), "--utc", "--numeric-owner")
+                ShellCommand.run(scratch, "tar", "tvzf", System.getProperty("epona.archive"), "--utc", "--numeric-owner")
                         .stream()
                         .map(line -> line.replaceAll("^\\S+ (\\S+) +\\d+ (\\S+ \\S+) .*", "$1 $2"))
                         .distinct()

@@ -25,11 +25,11 @@ class DebianPackageTest {
     @Test
     void shouldServeFromInstallationToPurge() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "no Debian");
-        try (Command nothing = apart("true")) {
+        try (ShellCommand nothing = apart("true")) {
             assumeTrue(nothing.exitCode() == 0, "needs root, outside of a container");
         }
 
-        try (Command script = apart(
+        try (ShellCommand script = apart(
                 "sh",
                 Path.of(SCRIPT).toAbsolutePath().toString(),
                 Files.createDirectory(directory.resolve("layer")).toString(),
@@ -40,9 +40,9 @@ class DebianPackageTest {
     }
 
     /** Starts a command in a mount and a process namespace of its own, which end with it. */
-    private Command apart(String... words) throws IOException {
+    private ShellCommand apart(String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork", "--kill-child"));
         command.addAll(List.of(words));
-        return Command.start(directory, Map.of(), command.toArray(new String[0]));
+        return ShellCommand.start(directory, Map.of(), command.toArray(new String[0]));
     }
 }

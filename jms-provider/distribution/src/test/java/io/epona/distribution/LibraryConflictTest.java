@@ -39,7 +39,7 @@ class LibraryConflictTest {
 
     @BeforeAll
     static void unpackAndCompile() throws IOException, InterruptedException {
-        Command.run(home, "tar", "xzf", System.getProperty("epona.archive"), "--strip-components=1");
+        ShellCommand.run(home, "tar", "xzf", System.getProperty("epona.archive"), "--strip-components=1");
         java(home, "-cp", "lib/*", "io.epona.server.cli.EponaCli", "certificate", "create");
         String[] options = {
             "--module-path=" + jars(EMBEDDED + "|agrona"),
@@ -111,7 +111,7 @@ class LibraryConflictTest {
     private static List<String> java(Path directory, String... arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Stream<String> words = Stream.concat(Stream.of(java, "-XX:TieredStopAtLevel=1"), Stream.of(arguments));
-        return Command.run(directory, words.toArray(String[]::new));
+        return ShellCommand.run(directory, words.toArray(String[]::new));
     }
 
     /** Returns the path of the archive's jars whose artifact IDs match a regular expression. */

@@ -25,7 +25,7 @@ public final class Protocol {
     /** The first version with replay. */
     public static final int REPLAY_VERSION = 10;
     /** The first version in which a subscription can have a start position. */
-    public static final int BEGINNING_VERSION = 11;
+    public static final int START_POSITION_VERSION = 11;
     /** The first version in which the broker finds an unfinished replay by name. */
     public static final int REPLAY_NAME_VERSION = 12;
     /** The first version in which an administrator can make the leader step down. */

@@ -96,7 +96,7 @@ public enum UriOption {
 
     /** The option name, numeric or string, that is closest to the given one. */
     static String nearest(String key) {
-        return Nearest.to(
+        return SpellingSuggestion.closest(
                 key,
                 Stream.concat(
                         Arrays.stream(values()).map(UriOption::key),
@@ -110,12 +110,12 @@ public enum UriOption {
                 return value;
             }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(refusal(text), e);
+            throw new IllegalArgumentException(invalidValue(text), e);
         }
-        throw new IllegalArgumentException(refusal(text));
+        throw new IllegalArgumentException(invalidValue(text));
     }
 
-    private String refusal(String text) {
+    private String invalidValue(String text) {
         return "option value not allowed: option=" + key + " value=" + text + " allowed=" + range();
     }
 }

@@ -55,12 +55,12 @@ class ClusterJoinSystemTest {
     void shouldResyncANodeThatLostItsDisk() throws Exception {
         Path settings = Files.writeString(directory.resolve("epona.conf"), "cluster.logLength=67108864\n");
         List<String> options = List.of("--config", settings.toString(), "--segment-length", "4194304");
-        try (BrokerCluster cluster =
-                new BrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
+        try (LocalBrokerCluster cluster =
+                new LocalBrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
             cluster.start();
             EponaConnectionFactory factory = new EponaConnectionFactory(cluster.uri());
-            int wiped = (cluster.leader() + 1) % BrokerCluster.NODES;
-            int other = (cluster.leader() + 2) % BrokerCluster.NODES;
+            int wiped = (cluster.leader() + 1) % LocalBrokerCluster.NODES;
+            int other = (cluster.leader() + 2) % LocalBrokerCluster.NODES;
             try (JMSContext context = factory.createContext()) {
                 send(context, "1", "2");
                 cluster.node(wiped).kill();
@@ -76,7 +76,7 @@ class ClusterJoinSystemTest {
                 cluster.start(other);
                 send(context, "4");
                 Path joined = cluster.directory(wiped).resolve("cluster/node");
-                Waiting.await(() -> Files.exists(joined), TIMEOUT_MS);
+                ConditionPoller.await(() -> Files.exists(joined), TIMEOUT_MS);
                 assertTrue(
                         Files.exists(joined), () -> cluster.node(wiped).output().toString());
                 // From here on every quorum needs the new node.
@@ -95,14 +95,14 @@ class ClusterJoinSystemTest {
 
     private static void awaitWords(BrokerProcess node, String words) throws InterruptedException {
         boolean areThere =
-                Waiting.await(() -> node.output().stream().anyMatch(line -> line.contains(words)), TIMEOUT_MS);
+                ConditionPoller.await(() -> node.output().stream().anyMatch(line -> line.contains(words)), TIMEOUT_MS);
         assertTrue(areThere, () -> "missing: " + words + " output=" + node.output());
     }
 
     @Test
     void shouldConvertAStandaloneBrokerToACluster() throws Exception {
-        try (BrokerCluster cluster =
-                new BrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
+        try (LocalBrokerCluster cluster =
+                new LocalBrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
             try (EponaBroker single = EponaBroker.builder()
                             .dataDirectory(cluster.directory(1))
                             .port(0)
@@ -120,7 +120,7 @@ class ClusterJoinSystemTest {
             }
             cluster.node(second).kill();
             awaitWords(
-                    cluster.node(BrokerCluster.NODES - first - second),
+                    cluster.node(LocalBrokerCluster.NODES - first - second),
                     "waiting for a majority: 1 of 3 nodes, missing=localhost:");
         }
     }

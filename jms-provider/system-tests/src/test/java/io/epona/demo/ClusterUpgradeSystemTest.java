@@ -38,7 +38,7 @@ class ClusterUpgradeSystemTest {
                 destinations.indexed.indexedProperties=customer
                 destinations.history.retentionBytes=1000000
                 """);
-        try (BrokerCluster cluster = new BrokerCluster(
+        try (LocalBrokerCluster cluster = new LocalBrokerCluster(
                 EponaCli.class.getName(), directory, List.of("--config", settings.toString()), QuickJvm.options())) {
             long startNs = System.nanoTime();
             cluster.start(0);
@@ -67,7 +67,7 @@ class ClusterUpgradeSystemTest {
             do {
                 assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), "activation");
                 admin.forEachRow("status", "", row -> version.set((Long) row.get("effectsVersion")));
-            } while (!Waiting.await(() -> version.get() == EffectsFormat.SUPPORTED, POLL_INTERVAL_MS));
+            } while (!ConditionPoller.await(() -> version.get() == EffectsFormat.SUPPORTED, POLL_INTERVAL_MS));
         }
     }
 

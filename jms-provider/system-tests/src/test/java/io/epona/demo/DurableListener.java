@@ -1,6 +1,6 @@
 package io.epona.demo;
 
-import io.epona.server.shell.Destinations;
+import io.epona.server.shell.DestinationUris;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -11,27 +11,27 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** Receives from a durable subscription of a topic through a message listener. */
-final class DurableListener implements Worker.Job {
+final class DurableListener implements LoadWorker.Job {
     private static final String CLIENT_ID = "kill-test";
     private static final String SUBSCRIPTION = "all-news";
 
-    private final Load load;
+    private final LoadContext load;
     private final String topic;
     private final ReceivedLog log;
     private final AtomicReference<JMSException> failure = new AtomicReference<>();
 
-    DurableListener(Load load, String topic) {
+    DurableListener(LoadContext load, String topic) {
         this.load = load;
         this.topic = topic;
         log = load.ledger().log(SUBSCRIPTION, topic);
     }
 
     /** Creates the subscription, so that it gets messages sent from now on. */
-    static void subscribe(Load load, String topic) throws JMSException {
+    static void subscribe(LoadContext load, String topic) throws JMSException {
         try (Connection connection = load.factory().createConnection()) {
             connection.setClientID(CLIENT_ID);
             Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-            session.createDurableConsumer((Topic) Destinations.of(session, topic), SUBSCRIPTION);
+            session.createDurableConsumer((Topic) DestinationUris.of(session, topic), SUBSCRIPTION);
         }
     }
 
@@ -41,10 +41,10 @@ final class DurableListener implements Worker.Job {
             connection.setClientID(CLIENT_ID);
             Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             MessageConsumer consumer =
-                    session.createDurableConsumer((Topic) Destinations.of(session, topic), SUBSCRIPTION);
+                    session.createDurableConsumer((Topic) DestinationUris.of(session, topic), SUBSCRIPTION);
             consumer.setMessageListener(this::onMessage);
             connection.start();
-            Waiting.await(() -> !isRunning.getAsBoolean() || failure.get() != null, Long.MAX_VALUE / 2_000_000);
+            ConditionPoller.await(() -> !isRunning.getAsBoolean() || failure.get() != null, Long.MAX_VALUE / 2_000_000);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -56,7 +56,7 @@ final class DurableListener implements Worker.Job {
     private void onMessage(Message message) {
         try {
             load.delivered(log, message);
-            log.settle(Settlement.CONSUMED);
+            log.settle(DeliverySettlement.CONSUMED);
         } catch (JMSException e) {
             failure.compareAndSet(null, e);
         }

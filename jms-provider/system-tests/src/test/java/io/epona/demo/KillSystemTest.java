@@ -70,19 +70,19 @@ class KillSystemTest {
     }
 
     private void kill(int round) throws IOException, InterruptedException {
-        Load load = newLoad(round * STREAMS_PER_ROUND);
-        Crew crew = startCrew(load);
+        LoadContext load = newLoad(round * STREAMS_PER_ROUND);
+        WorkerGroup crew = startCrew(load);
         crew.awaitBegun();
         for (int kill = 0; kill < KILLS_PER_ROUND; kill++) {
-            Waiting.await(crew::hasFailed, random.nextInt(MAX_LOAD_MS));
+            ConditionPoller.await(crew::hasFailed, random.nextInt(MAX_LOAD_MS));
             restartBroker(load.outage());
         }
         broker.awaitReady();
-        Waiting.await(() -> load.outage().isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
+        ConditionPoller.await(() -> load.outage().isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
         crew.stopProducers();
         crew.drain();
         crew.stopConsumers();
-        Findings findings = load.ledger().check();
+        LedgerFindings findings = load.ledger().check();
         String state = "seed=" + seed + " round=" + round + " " + findings + " failures=" + crew.failures();
         assertEquals(List.of(), crew.failures(), state);
         assertTrue(findings.isClean(), state);
@@ -90,7 +90,7 @@ class KillSystemTest {
     }
 
     /** The next kill may come at any moment, including during recovery or while clients resume. */
-    private void restartBroker(Outage outage) throws IOException {
+    private void restartBroker(OutageTimer outage) throws IOException {
         outage.brokerKilled(System.nanoTime());
         broker.kill();
         if (random.nextInt(4) == 0) {
@@ -101,11 +101,11 @@ class KillSystemTest {
         broker = BrokerProcess.start(launch);
     }
 
-    private Load newLoad(int firstStreamId) {
-        Outage outage = new Outage();
-        return new Load(
+    private LoadContext newLoad(int firstStreamId) {
+        OutageTimer outage = new OutageTimer();
+        return new LoadContext(
                 new EponaConnectionFactory("epona://127.0.0.1:" + launch.port()),
-                new Ledger(firstStreamId),
+                new DeliveryLedger(firstStreamId),
                 outage,
                 new SendLatencies(outage),
                 BODY_LENGTH,
@@ -113,12 +113,12 @@ class KillSystemTest {
                 BATCH);
     }
 
-    private static Crew startCrew(Load load) {
-        Crew crew = new Crew(load.ledger());
-        crew.startConsumer("auto", new AutoConsumer(load, FIRST));
+    private static WorkerGroup startCrew(LoadContext load) {
+        WorkerGroup crew = new WorkerGroup(load.ledger());
+        crew.startConsumer("auto", new AutoAcknowledgeConsumer(load, FIRST));
         crew.startConsumer("transacted", new TransactedConsumer(load, SECOND));
         crew.startConsumer("durable", new DurableListener(load, NEWS));
-        crew.startConsumer("group-1", new AutoConsumer(load, GROUPS));
+        crew.startConsumer("group-1", new AutoAcknowledgeConsumer(load, GROUPS));
         crew.startConsumer("group-2", new TransactedConsumer(load, GROUPS));
         List<String> all = List.of(FIRST, SECOND, GROUPS, NEWS);
         crew.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", all)));

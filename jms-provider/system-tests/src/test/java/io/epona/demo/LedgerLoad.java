@@ -21,20 +21,20 @@ public final class LedgerLoad implements AutoCloseable {
     /** More messages than can be in flight, so that some of them were sent after the wait began. */
     private static final int PROGRESS = 3 * BATCH;
 
-    private final Ledger ledger = new Ledger();
-    private final Crew crew = new Crew(ledger);
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final WorkerGroup crew = new WorkerGroup(ledger);
     private final AtomicLong longestPauseNs = new AtomicLong();
 
     /** Returns when all workers are connected. The names of their queues start with the prefix. */
     public LedgerLoad(ConnectionFactory factory, String prefix) throws InterruptedException {
-        Outage outage = new Outage();
-        Load load = new Load(factory, ledger, outage, new SendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
+        OutageTimer outage = new OutageTimer();
+        LoadContext load = new LoadContext(factory, ledger, outage, new SendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
         List<String> queues = Stream.of("auto", "transacted", "groups")
                 .map(name -> "queue://" + prefix + name)
                 .toList();
-        crew.startConsumer("auto", new AutoConsumer(load, queues.get(0)));
+        crew.startConsumer("auto", new AutoAcknowledgeConsumer(load, queues.get(0)));
         crew.startConsumer("transacted", new TransactedConsumer(load, queues.get(1)));
-        crew.startConsumer("group-1", new AutoConsumer(load, queues.get(2)));
+        crew.startConsumer("group-1", new AutoAcknowledgeConsumer(load, queues.get(2)));
         crew.startConsumer("group-2", new TransactedConsumer(load, queues.get(2)));
         crew.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", queues)));
         crew.startProducer("batches", new TransactedProducer(load, load.streams("batches", queues)));
@@ -80,7 +80,7 @@ public final class LedgerLoad implements AutoCloseable {
         crew.stopProducers();
         crew.drain();
         crew.stopConsumers();
-        Findings findings = ledger.check();
+        LedgerFindings findings = ledger.check();
         assertEquals(List.of(), crew.failures(), () -> "clients have failed: " + findings);
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + findings);
         return findings.confirmed();

@@ -1,8 +1,8 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -17,22 +17,22 @@ import java.util.function.Consumer;
  */
 public final class BackgroundSyncs {
     /** How many finished segments may await their fsync. More would delay the next fsync that a client waits for. */
-    private static final int RETIRING_LIMIT = 2;
+    private static final int FINISHED_LIMIT = 2;
 
-    private final Disk disk;
-    private final Scheduling scheduling;
+    private final StorageDirectory disk;
+    private final JournalThreading scheduling;
     private final Runnable poll;
     /** Finished segments that are not synced, oldest first. */
-    private final ConcurrentLinkedDeque<Retired> retiring = new ConcurrentLinkedDeque<>();
+    private final ConcurrentLinkedDeque<FinishedSegment> finished = new ConcurrentLinkedDeque<>();
 
-    private volatile Settling settling = Settling.NONE;
+    private volatile HeaderSync headerSync = HeaderSync.NONE;
 
     /** The pending fsync of the newest segment's header. */
-    private record Settling(DiskFile file, CompletableFuture<Void> done) {
-        private static final Settling NONE = new Settling(null, CompletableFuture.completedFuture(null));
+    private record HeaderSync(DiskFile file, CompletableFuture<Void> done) {
+        private static final HeaderSync NONE = new HeaderSync(null, CompletableFuture.completedFuture(null));
     }
 
-    private record Retired(DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
+    private record FinishedSegment(DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
 
     /** Receives the positions up to which a finished segment was synced. */
     @FunctionalInterface
@@ -41,31 +41,31 @@ public final class BackgroundSyncs {
     }
 
     /** @param poll runs one step of the pipeline if it has no thread */
-    public BackgroundSyncs(Disk disk, Scheduling scheduling, Runnable poll) {
+    public BackgroundSyncs(StorageDirectory disk, JournalThreading scheduling, Runnable poll) {
         this.disk = disk;
         this.scheduling = scheduling;
         this.poll = poll;
     }
 
     public void addHeader(DiskFile file) {
-        settling = new Settling(file, new CompletableFuture<>());
+        headerSync = new HeaderSync(file, new CompletableFuture<>());
     }
 
     /** Blocks while too many segments await their fsync. Closes the file if the wait fails. */
     public void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         try {
-            while (retiring.size() >= RETIRING_LIMIT) {
+            while (finished.size() >= FINISHED_LIMIT) {
                 awaitOldest();
             }
         } catch (IOException e) {
             file.close();
             throw e;
         }
-        retiring.add(new Retired(file, endPosition, groupsPosition, new CompletableFuture<>()));
+        finished.add(new FinishedSegment(file, endPosition, groupsPosition, new CompletableFuture<>()));
     }
 
     public void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
-        Settling current = settling;
+        HeaderSync current = headerSync;
         if (current.done.isDone()) {
             return;
         }
@@ -81,43 +81,43 @@ public final class BackgroundSyncs {
     }
 
     public void syncOldest(SyncListener onSynced) {
-        Retired retired = retiring.peek();
-        if (retired == null || retired.done.isDone()) {
+        FinishedSegment segment = finished.peek();
+        if (segment == null || segment.done.isDone()) {
             // The fsync has failed, and so has the journal: it is never retried.
             return;
         }
         try {
-            retired.file.force();
-            retired.file.close();
-            onSynced.accept(retired.endPosition, retired.groupsPosition);
-            retiring.remove();
-            retired.done.complete(null);
+            segment.file.force();
+            segment.file.close();
+            onSynced.accept(segment.endPosition, segment.groupsPosition);
+            finished.remove();
+            segment.done.complete(null);
         } catch (IOException e) {
             // The segment stays at the head of the queue, so that no later one counts as synced.
-            retired.done.completeExceptionally(e);
+            segment.done.completeExceptionally(e);
         }
     }
 
     /** Fails all pending fsyncs, because the writer may be waiting for them. */
     public void failAll() {
         IOException ended = new IOException("pipeline has ended");
-        retiring.forEach(retired -> retired.done.completeExceptionally(ended));
-        settling.done.completeExceptionally(ended);
+        finished.forEach(segment -> segment.done.completeExceptionally(ended));
+        headerSync.done.completeExceptionally(ended);
     }
 
     public boolean isPending() {
-        return !retiring.isEmpty() || !settling.done.isDone();
+        return !finished.isEmpty() || !headerSync.done.isDone();
     }
 
     public void awaitAll() throws IOException {
-        while (!retiring.isEmpty()) {
+        while (!finished.isEmpty()) {
             awaitOldest();
         }
-        await(settling.done);
+        await(headerSync.done);
     }
 
     private void awaitOldest() throws IOException {
-        Retired oldest = retiring.peek();
+        FinishedSegment oldest = finished.peek();
         if (oldest != null) {
             await(oldest.done);
         }

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /** Fills in the synced position of batch records, and all checksums, just before records are written. Writer only. */
 public final class BatchSealer {
     private final RecordChecksum checksum;
-    private final ByteBuffer claim =
+    private final ByteBuffer closeMarker =
             ByteBuffer.allocateDirect(RecordFormat.BATCH_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
 
     public BatchSealer(long journalId) {
@@ -37,13 +37,13 @@ public final class BatchSealer {
     }
 
     /** Builds a batch record that declares everything before its own position synced. Valid until the next call. */
-    public ByteBuffer sealClaim(long position, long timestampMs) {
+    public ByteBuffer sealCloseMarker(long position, long timestampMs) {
         NioBuffer buffer = new NioBuffer();
-        buffer.wrap(claim.duplicate());
+        buffer.wrap(closeMarker.duplicate());
         int bodyLength = RecordFormat.BATCH_LENGTH - RecordFormat.HEADER_LENGTH;
         RecordFormat.start(buffer, 0, RecordFormat.TYPE_BATCH, 0, bodyLength);
         RecordFormat.putTimestampMs(buffer, 0, timestampMs);
-        seal(claim, 0, RecordFormat.BATCH_LENGTH, position, position);
-        return claim.clear();
+        seal(closeMarker, 0, RecordFormat.BATCH_LENGTH, position, position);
+        return closeMarker.clear();
     }
 }

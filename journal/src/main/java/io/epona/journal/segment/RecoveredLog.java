@@ -9,7 +9,7 @@ import java.util.List;
  * @param segments oldest to newest, at least one
  * @param file the newest segment, open for writing
  * @param endPosition where appending resumes, in the newest segment
- * @param endsWithClaim whether the log was closed cleanly and nothing has been written since
+ * @param endsWithCloseMarker whether the log was closed cleanly and nothing has been written since
  * @param spares files that may become segments
  * @param isWholeFileLeft whether {@link SegmentReserve#PREPARED_FILE} exists and has the segment size
  */
@@ -17,8 +17,8 @@ public record RecoveredLog(
         List<SegmentHeader> segments,
         DiskFile file,
         long endPosition,
-        boolean endsWithClaim,
-        List<SparePool.Spare> spares,
+        boolean endsWithCloseMarker,
+        List<SpareSegmentPool.Spare> spares,
         boolean isWholeFileLeft) {
     public SegmentHeader newest() {
         return segments.get(segments.size() - 1);

@@ -1,6 +1,6 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,14 +18,14 @@ public final class SegmentCatalog implements Closeable {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentCatalog.class);
     private static final int OPEN_LIMIT = 64;
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final OpenFile[] open = new OpenFile[OPEN_LIMIT];
     private Segment[] segments = new Segment[16];
     private int count;
     private long useCount;
     private long liveLength;
 
-    public SegmentCatalog(Disk disk) {
+    public SegmentCatalog(StorageDirectory disk) {
         this.disk = disk;
     }
 

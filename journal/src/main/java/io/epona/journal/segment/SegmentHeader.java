@@ -98,7 +98,7 @@ public record SegmentHeader(
     }
 
     /** Returns a copy with the base position of the file's previous use. */
-    public SegmentHeader of(long newFormerBase) {
+    public SegmentHeader withFormerBase(long newFormerBase) {
         return new SegmentHeader(
                 journalId, basePosition, previousEnd, syncedPosition, createdMs, segmentLength, newFormerBase);
     }

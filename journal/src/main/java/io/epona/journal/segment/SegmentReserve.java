@@ -1,8 +1,8 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -35,16 +35,16 @@ public final class SegmentReserve {
      * How long to wait before filling a new spare. After a roll, an old segment is often dropped and recycled soon;
      * zero-filling a file only to delete it as surplus would take disk time from the log.
      */
-    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long FILL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int STEP_LENGTH = 1024 * 1024;
     private static final int ZEROS_LENGTH = 128 * 1024;
     private static final int MARGIN_FRACTION = 8;
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final int segmentLength;
-    private final SparePool pool;
-    private final Scheduling scheduling;
+    private final SpareSegmentPool pool;
+    private final JournalThreading scheduling;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
     private DiskFile filling;
     private int filledLength;
@@ -60,9 +60,9 @@ public final class SegmentReserve {
 
     /** @param isWholeFileLeft whether recovery left a full-size {@link #PREPARED_FILE} */
     public SegmentReserve(
-            Disk disk, int segmentLength, SparePool pool, boolean isWholeFileLeft, Scheduling scheduling) {
+            StorageDirectory disk, int segmentLength, SpareSegmentPool pool, boolean isWholeFileLeft, JournalThreading scheduling) {
         this.scheduling = scheduling;
-        incompleteAtNs = scheduling.nanoTime() - PATIENCE_NS;
+        incompleteAtNs = scheduling.nanoTime() - FILL_DELAY_NS;
         this.isWholeFileLeft = isWholeFileLeft;
         this.disk = disk;
         this.segmentLength = segmentLength;
@@ -151,7 +151,7 @@ public final class SegmentReserve {
         if (isComplete) {
             return isFull ? RETRY_NS : NOTHING_TO_DO;
         }
-        return count == 0 ? 0 : Math.max(0, incompleteAtNs + PATIENCE_NS - scheduling.nanoTime());
+        return count == 0 ? 0 : Math.max(0, incompleteAtNs + FILL_DELAY_NS - scheduling.nanoTime());
     }
 
     /** The usable space does not reflect quotas and reserved blocks. */
@@ -192,7 +192,7 @@ public final class SegmentReserve {
             String name = pool.nextName();
             disk.rename(PREPARED_FILE, name);
             disk.sync();
-            pool.add(new SparePool.Spare(name, SegmentHeader.NO_FORMER));
+            pool.add(new SpareSegmentPool.Spare(name, SegmentHeader.NO_FORMER));
             lastFailure = null;
         }
     }

@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.SimulatedDisk;
 import io.epona.journal.TestJournal;
-import io.epona.journal.timing.Scheduling;
+import io.epona.journal.timing.JournalThreading;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** When files of zeros are written, and when not. */
 class SegmentReserveTest {
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final SparePool pool = new SparePool(List.of());
+    private final SpareSegmentPool pool = new SpareSegmentPool(List.of());
     private final SegmentReserve reserve =
-            new SegmentReserve(disk, TestJournal.SEGMENT_LENGTH, pool, false, Scheduling.THREADED);
+            new SegmentReserve(disk, TestJournal.SEGMENT_LENGTH, pool, false, JournalThreading.THREADED);
 
     private void fill() {
         while (reserve.step(false) == 0) {}
@@ -30,7 +30,7 @@ class SegmentReserveTest {
         assertTrue(reserve.step(false) > 0);
         assertFalse(disk.list().contains(SegmentReserve.PREPARED_FILE));
 
-        pool.add(new SparePool.Spare(pool.nextName(), 0));
+        pool.add(new SpareSegmentPool.Spare(pool.nextName(), 0));
         assertEquals(SegmentReserve.NOTHING_TO_DO, reserve.step(false));
     }
 

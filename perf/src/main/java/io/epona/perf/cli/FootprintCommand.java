@@ -1,11 +1,11 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.HeapUse;
+import io.epona.perf.machine.LiveHeapProbe;
 import io.epona.perf.machine.ProcessUsage;
-import io.epona.perf.provider.BrokerProcess;
-import io.epona.perf.provider.Connector;
+import io.epona.perf.provider.BenchmarkBrokerProcess;
+import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.provider.ProviderException;
-import io.epona.perf.provider.Target;
+import io.epona.perf.provider.BenchmarkTarget;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -44,7 +44,7 @@ final class FootprintCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private TargetOptions target;
+    private BenchmarkTargetOptions target;
 
     @Option(
             names = "--settle",
@@ -74,7 +74,7 @@ final class FootprintCommand implements Callable<Integer> {
     private int groups;
 
     @Mixin
-    private FigureOptions output;
+    private FigureOutputOptions output;
 
     @Override
     public Integer call() throws Exception {
@@ -82,10 +82,10 @@ final class FootprintCommand implements Callable<Integer> {
         Map<String, Object> provider;
         // The first start only loads the client classes and warms the page cache.
         target.open().close();
-        try (Target opened = target.open()) {
-            BrokerProcess broker = opened.broker()
-                    .orElseThrow(() -> new CommandException(
-                            ExitCode.USAGE, "footprint requires a broker started by the harness", null));
+        try (BenchmarkTarget opened = target.open()) {
+            BenchmarkBrokerProcess broker = opened.broker()
+                    .orElseThrow(() -> new PerfCommandException(
+                            PerfExitCode.USAGE, "footprint requires a broker started by the harness", null));
             provider = opened.describe();
             figures.put("start, ms", broker.readyMs());
             pause(settleS);
@@ -101,24 +101,24 @@ final class FootprintCommand implements Callable<Integer> {
                 figures.put("heap per active group, bytes", heapPerGroup(opened, broker.pid()));
             }
         }
-        output.tell("epona-perf-footprint/1", spec, figures, provider, target.data());
-        return ExitCode.DONE;
+        output.report("epona-perf-footprint/1", spec, figures, provider, target.data());
+        return PerfExitCode.DONE;
     }
 
-    private double heapPerQueue(Target opened, long pid) throws JMSException, ProviderException, IOException {
-        Connector connector = opened.connector(false);
+    private double heapPerQueue(BenchmarkTarget opened, long pid) throws JMSException, ProviderException, IOException {
+        JmsConnectionSupplier connector = opened.connector(false);
         // Exclude one-time costs, such as class loading and pools, from the measurement.
         use(connector, "perf_first", 1);
-        long before = HeapUse.liveBytes(pid);
+        long before = LiveHeapProbe.liveBytes(pid);
         use(connector, "perf_idle", queues);
-        return (double) (HeapUse.liveBytes(pid) - before) / queues;
+        return (double) (LiveHeapProbe.liveBytes(pid) - before) / queues;
     }
 
     /** Includes the heap for the group's one message, whose content is in the journal. */
-    private double heapPerGroup(Target opened, long pid) throws JMSException, ProviderException, IOException {
-        Connector connector = opened.connector(false);
+    private double heapPerGroup(BenchmarkTarget opened, long pid) throws JMSException, ProviderException, IOException {
+        JmsConnectionSupplier connector = opened.connector(false);
         use(connector, "perf_first", 1);
-        long before = HeapUse.liveBytes(pid);
+        long before = LiveHeapProbe.liveBytes(pid);
         Connection connection = connector.connect();
         try {
             connection.start();
@@ -139,7 +139,7 @@ final class FootprintCommand implements Callable<Integer> {
             for (int i = 0; i < groups; i++) {
                 require(consumer.receive(RECEIVE_MS), queue);
             }
-            return (double) (HeapUse.liveBytes(pid) - before) / groups;
+            return (double) (LiveHeapProbe.liveBytes(pid) - before) / groups;
         } finally {
             connection.close();
         }
@@ -151,7 +151,7 @@ final class FootprintCommand implements Callable<Integer> {
         }
     }
 
-    private static void use(Connector connector, String prefix, int count) throws JMSException {
+    private static void use(JmsConnectionSupplier connector, String prefix, int count) throws JMSException {
         Connection connection = connector.connect();
         try {
             connection.start();

@@ -16,17 +16,17 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
         subcommands = {
-            RunCommand.class,
-            TableCommand.class,
-            CompareCommand.class,
-            FindMaxCommand.class,
-            LimitsCommand.class,
+            RunWorkloadCommand.class,
+            BenchmarkTableCommand.class,
+            CompareResultsCommand.class,
+            FindMaxRateCommand.class,
+            HardwareLimitsCommand.class,
             FootprintCommand.class,
-            TakeOverCommand.class,
-            ReplayCommand.class,
-            SearchCommand.class,
-            SyncsCommand.class,
-            ProvidersCommand.class
+            FailoverBenchmarkCommand.class,
+            ReplayBenchmarkCommand.class,
+            SearchBenchmarkCommand.class,
+            CountSyncsCommand.class,
+            ListProvidersCommand.class
         })
 public final class PerfCli implements Runnable {
     @Spec
@@ -60,11 +60,11 @@ public final class PerfCli implements Runnable {
                     CommandLine command = e.getCommandLine();
                     String name = command.getCommandSpec().qualifiedName();
                     command.getErr().println(name + ": " + e.getMessage() + " (see " + name + " --help)");
-                    return ExitCode.USAGE;
+                    return PerfExitCode.USAGE;
                 })
                 .setExecutionExceptionHandler((e, command, parsed) -> {
                     command.getErr().println("perf: " + (e.getMessage() == null ? e : e.getMessage()));
-                    return e instanceof CommandException known ? known.exitCode() : ExitCode.FAILED;
+                    return e instanceof PerfCommandException known ? known.exitCode() : PerfExitCode.FAILED;
                 });
     }
 

@@ -1,12 +1,12 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.workload.Consuming;
-import io.epona.perf.workload.Consuming.Acknowledge;
-import io.epona.perf.workload.Content;
-import io.epona.perf.workload.Places;
-import io.epona.perf.workload.Sending;
-import io.epona.perf.workload.Sizes;
-import io.epona.perf.workload.Span;
+import io.epona.perf.workload.ConsumerWorkload;
+import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
+import io.epona.perf.workload.WorkloadMessages;
+import io.epona.perf.workload.WorkloadDestinations;
+import io.epona.perf.workload.ProducerWorkload;
+import io.epona.perf.workload.BodySizeDistribution;
+import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workload;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -161,13 +161,13 @@ final class WorkloadOptions {
                     "Seconds without a delivery before missing messages count as lost (default:" + " ${DEFAULT-VALUE}).")
     private double drainS;
 
-    /** @throws CommandException if a value is out of range or options conflict */
-    Workload toWorkload() throws CommandException {
+    /** @throws PerfCommandException if a value is out of range or options conflict */
+    Workload toWorkload() throws PerfCommandException {
         return toWorkload(rate);
     }
 
     /** As {@link #toWorkload()}, at another rate. */
-    Workload toWorkload(double ratePerS) throws CommandException {
+    Workload toWorkload(double ratePerS) throws PerfCommandException {
         int transaction = isXa ? Math.max(1, batch) : batch;
         Acknowledge chosen =
                 acknowledge == null ? transaction > 0 ? Acknowledge.TRANSACTED : Acknowledge.AUTO : acknowledge;
@@ -176,15 +176,15 @@ final class WorkloadOptions {
         int limit = inFlight >= 0 ? inFlight : ratePerS > 0 ? 0 : 10_000;
         try {
             return new Workload(
-                    new Sending(producers, ratePerS, window, transaction, !isNonPersistent, limit),
-                    new Consuming(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
-                    new Places(isTopic, places),
-                    new Content(Sizes.parse(size), priorities, groups, customers),
-                    new Span(ms(warmupS), ms(durationS), messages, isBacklog, ms(drainS)),
+                    new ProducerWorkload(producers, ratePerS, window, transaction, !isNonPersistent, limit),
+                    new ConsumerWorkload(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
+                    new WorkloadDestinations(isTopic, places),
+                    new WorkloadMessages(BodySizeDistribution.parse(size), priorities, groups, customers),
+                    new WorkloadDuration(ms(warmupS), ms(durationS), messages, isBacklog, ms(drainS)),
                     isXa,
                     cutIntervalS);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, e.getMessage(), e);
+            throw new PerfCommandException(PerfExitCode.USAGE, e.getMessage(), e);
         }
     }
 

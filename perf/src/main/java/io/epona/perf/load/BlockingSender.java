@@ -6,13 +6,13 @@ import jakarta.jms.JMSException;
  * Sends synchronously. A message is confirmed when the send returns; the guarantee depends on the delivery mode and the
  * provider.
  */
-final class BlockingSender implements Sender {
-    private final Outlet outlet;
-    private final Ledger ledger;
-    private final Latencies latencies;
+final class BlockingSender implements SendStrategy {
+    private final MessageEmitter emitter;
+    private final SendLedger ledger;
+    private final LatencyRecorder latencies;
 
-    BlockingSender(Outlet outlet, Ledger ledger, Latencies latencies) {
-        this.outlet = outlet;
+    BlockingSender(MessageEmitter emitter, SendLedger ledger, LatencyRecorder latencies) {
+        this.emitter = emitter;
         this.ledger = ledger;
         this.latencies = latencies;
     }
@@ -21,7 +21,7 @@ final class BlockingSender implements Sender {
     public void send(long sequence, long intendedNs) throws JMSException {
         ledger.sent();
         try {
-            outlet.send(sequence, intendedNs);
+            emitter.send(sequence, intendedNs);
         } catch (JMSException | RuntimeException e) {
             ledger.inDoubt(sequence);
             throw e;

@@ -1,7 +1,7 @@
 package io.epona.perf.load;
 
-import io.epona.perf.result.Rates;
-import io.epona.perf.result.Verification;
+import io.epona.perf.result.MeasuredRates;
+import io.epona.perf.result.VerificationResult;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -12,4 +12,4 @@ import org.HdrHistogram.Histogram;
  * @param deliveries end-to-end latencies in nanoseconds; empty if a backlog was drained
  * @param verification whether every message arrived once and in order
  */
-public record LoadOutcome(Rates rates, Histogram sends, Histogram deliveries, Verification verification) {}
+public record LoadOutcome(MeasuredRates rates, Histogram sends, Histogram deliveries, VerificationResult verification) {}

@@ -1,11 +1,11 @@
 package io.epona.perf.load;
 
-import io.epona.perf.load.Meter.Reading;
-import io.epona.perf.load.Watcher.Stage;
-import io.epona.perf.provider.Connector;
-import io.epona.perf.result.Rates;
-import io.epona.perf.workload.Sending;
-import io.epona.perf.workload.Span;
+import io.epona.perf.load.ThroughputMeter.Reading;
+import io.epona.perf.load.LoadProgressListener.Stage;
+import io.epona.perf.provider.JmsConnectionSupplier;
+import io.epona.perf.result.MeasuredRates;
+import io.epona.perf.workload.ProducerWorkload;
+import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workload;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -26,18 +26,18 @@ public final class LoadRun {
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /** In-flight limit during the fast warm-up. It is small so that the schedule starts without a backlog. */
-    private static final long HURRY_LIMIT = 1_000;
+    private static final long FAST_WARM_UP_IN_FLIGHT_LIMIT = 1_000;
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Workload workload;
-    private final Watcher watcher;
-    private final Faults faults = new Faults();
-    private final Crew crew;
-    private final Flow flow;
+    private final LoadProgressListener watcher;
+    private final LoadErrors faults = new LoadErrors();
+    private final LoadClients clients;
+    private final InFlightLimiter flow;
 
-    private final Latencies latencies = new Latencies();
-    private Meter meter;
+    private final LatencyRecorder latencies = new LatencyRecorder();
+    private ThroughputMeter meter;
     private Reading start;
     private Reading end;
     private double drainedPerS;
@@ -49,7 +49,7 @@ public final class LoadRun {
      * @param number distinguishes this run's messages and destinations from those of other runs
      * @param watcher receives progress once per second
      */
-    public LoadRun(Connector connector, Workload workload, int number, Watcher watcher) {
+    public LoadRun(JmsConnectionSupplier connector, Workload workload, int number, LoadProgressListener watcher) {
         this(connector, connector, workload, number, watcher);
     }
 
@@ -61,13 +61,13 @@ public final class LoadRun {
      * @param number as above
      * @param watcher as above
      */
-    public LoadRun(Connector connector, Connector consumerConnector, Workload workload, int number, Watcher watcher) {
+    public LoadRun(JmsConnectionSupplier connector, JmsConnectionSupplier consumerConnector, Workload workload, int number, LoadProgressListener watcher) {
         this.workload = workload;
         this.watcher = watcher;
-        RunScope scope = new RunScope(workload, number, "perf_" + Integer.toHexString(number));
-        crew = new Crew(connector, consumerConnector, scope, faults);
+        LoadRunContext scope = new LoadRunContext(workload, number, "perf_" + Integer.toHexString(number));
+        clients = new LoadClients(connector, consumerConnector, scope, faults);
         int limit = workload.span().isBacklog() ? 0 : workload.sending().inFlightLimit();
-        flow = new Flow(limit, workload.deliveriesPerMessage(), crew.ledgers(), crew.receipts());
+        flow = new InFlightLimiter(limit, workload.deliveriesPerMessage(), clients.ledgers(), clients.receipts());
     }
 
     /**
@@ -77,12 +77,12 @@ public final class LoadRun {
      * @throws JMSException if the provider is unreachable or rejects an operation that the workload needs
      */
     public LoadOutcome run() throws JMSException, InterruptedException {
-        Span span = workload.span();
-        try (crew) {
+        WorkloadDuration span = workload.span();
+        try (clients) {
             if (!span.isBacklog()) {
-                crew.startConsumers(latencies);
+                clients.startConsumers(latencies);
             }
-            crew.openProducers(latencies, flow);
+            clients.openProducers(latencies, flow);
             // Connecting thousands of consumers is slow, so start the clock only once all are connected.
             long firstNs = System.nanoTime() + HEAD_START_NS;
             produce(firstNs, firstNs + TimeUnit.MILLISECONDS.toNanos(span.warmupMs()));
@@ -94,19 +94,19 @@ public final class LoadRun {
                 rates(),
                 latencies.allSends(),
                 latencies.allDeliveries(),
-                new Verifier(workload, crew.ledgers(), crew.receipts()).verify(faults.texts()));
+                new DeliveryVerifier(workload, clients.ledgers(), clients.receipts()).verify(faults.texts()));
     }
 
     private void produce(long firstNs, long measuredNs) throws InterruptedException {
         long endNs = measuredNs + TimeUnit.MILLISECONDS.toNanos(workload.span().durationMs());
         latencies.measure(measuredNs, endNs);
-        meter = new Meter(crew, latencies, flow, watcher, firstNs);
-        List<Producer> producers = crew.producers();
+        meter = new ThroughputMeter(clients, latencies, flow, watcher, firstNs);
+        List<LoadProducer> producers = clients.producers();
         CountDownLatch left = new CountDownLatch(producers.size());
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < producers.size(); i++) {
-            Producer producer = producers.get(i);
-            Pace pace = pace(i, firstNs, measuredNs);
+            LoadProducer producer = producers.get(i);
+            SendSchedule pace = scheduleFor(i, firstNs, measuredNs);
             Thread thread = new Thread(() -> send(producer, pace, endNs, left), "perf-producer-" + i);
             thread.setDaemon(true);
             threads.add(thread);
@@ -121,21 +121,21 @@ public final class LoadRun {
         }
     }
 
-    private Pace pace(int producer, long firstNs, long measuredNs) {
-        Sending sending = workload.sending();
+    private SendSchedule scheduleFor(int producer, long firstNs, long measuredNs) {
+        ProducerWorkload sending = workload.sending();
         if (!sending.isOpenLoop()) {
-            return Pace.closedLoop(firstNs);
+            return SendSchedule.closedLoop(firstNs);
         }
-        long scheduledNs = canHurry() ? firstNs + (measuredNs - firstNs) / 2 : firstNs;
+        long scheduledNs = canWarmUpFast() ? firstNs + (measuredNs - firstNs) / 2 : firstNs;
         double ratePerS = sending.ratePerS() / sending.producers();
         // Stagger the producers so that they do not all send at the same instant.
         long offsetNs = (long) (producer * 1e9 / sending.ratePerS());
-        Pace schedule = Pace.openLoop(scheduledNs + offsetNs, measuredNs, ratePerS);
-        return Pace.hurriedUntil(scheduledNs, hurry(firstNs), schedule);
+        SendSchedule schedule = SendSchedule.openLoop(scheduledNs + offsetNs, measuredNs, ratePerS);
+        return SendSchedule.switchingAt(scheduledNs, fastWarmUp(firstNs), schedule);
     }
 
     /** Extra warm-up messages are not possible without consumers or with a fixed message count. */
-    private boolean canHurry() {
+    private boolean canWarmUpFast() {
         return !workload.span().isBacklog() && workload.span().messageLimit() == 0;
     }
 
@@ -143,15 +143,15 @@ public final class LoadRun {
      * The JIT compiles code after a few thousand calls. At a low rate, compilation would continue throughout the
      * measurement, so the warm-up starts at the provider's maximum rate.
      */
-    private Pace hurry(long firstNs) {
-        Pace closedLoop = Pace.closedLoop(firstNs);
+    private SendSchedule fastWarmUp(long firstNs) {
+        SendSchedule closedLoop = SendSchedule.closedLoop(firstNs);
         return () -> {
-            flow.awaitBelow(HURRY_LIMIT);
+            flow.awaitBelow(FAST_WARM_UP_IN_FLIGHT_LIMIT);
             return closedLoop.awaitNext();
         };
     }
 
-    private void send(Producer producer, Pace pace, long endNs, CountDownLatch left) {
+    private void send(LoadProducer producer, SendSchedule pace, long endNs, CountDownLatch left) {
         try {
             producer.run(pace, endNs);
         } catch (JMSException | InterruptedException | RuntimeException e) {
@@ -199,12 +199,12 @@ public final class LoadRun {
         Reading first = meter.read();
         if (isBacklog) {
             // Record no latencies: the age of a backlog message is meaningless.
-            crew.startConsumers(null);
+            clients.startConsumers(null);
         }
-        long patienceNs = TimeUnit.MILLISECONDS.toNanos(workload.span().drainMs());
+        long drainTimeoutNs = TimeUnit.MILLISECONDS.toNanos(workload.span().drainMs());
         Reading last = first;
         boolean isComplete = false;
-        while (System.nanoTime() - last.atNs() < (isComplete ? LINGER_NS : patienceNs)) {
+        while (System.nanoTime() - last.atNs() < (isComplete ? LINGER_NS : drainTimeoutNs)) {
             LockSupport.parkNanos(POLL_NS);
             if (System.nanoTime() - meter.nextTickNs() >= 0) {
                 meter.tick(Stage.DRAINING);
@@ -212,8 +212,8 @@ public final class LoadRun {
             Reading now = meter.read();
             if (now.received() != last.received()) {
                 last = now;
-                isComplete = now.received() >= crew.expectedCount();
-            } else if (!isComplete && now.received() >= crew.expectedCount()) {
+                isComplete = now.received() >= clients.expectedCount();
+            } else if (!isComplete && now.received() >= clients.expectedCount()) {
                 isComplete = true;
             }
             if (!faults.isEmpty()) {
@@ -223,8 +223,8 @@ public final class LoadRun {
         drainedPerS = isBacklog ? last.receivedPerS(first) : 0;
     }
 
-    private Rates rates() {
-        return new Rates(
+    private MeasuredRates rates() {
+        return new MeasuredRates(
                 workload.sending().ratePerS(), sentPerS(), end.receivedPerS(start), drainedPerS, end.seconds(start));
     }
 

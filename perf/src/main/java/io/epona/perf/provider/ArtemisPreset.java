@@ -1,6 +1,6 @@
 package io.epona.perf.provider;
 
-import io.epona.perf.machine.Limits;
+import io.epona.perf.machine.HardwareLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /** ActiveMQ Artemis with the settings that {@code artemis create} generates, and tuned variants. */
-final class ArtemisPreset implements Preset {
+final class ArtemisPreset implements ProviderPreset {
     /** Without a confirmation window, the client confirms asynchronous sends before the broker responds. */
     private static final String CLUSTER_OPTIONS = "?ha=true&reconnectAttempts=-1&confirmationWindowSize=10485760";
 
     /** The log code with which a backup reports that it is in sync with the primary. */
-    private static final String IN_STEP = "AMQ221024";
+    private static final String IN_SYNC = "AMQ221024";
 
     /** The options that {@code artemis create} writes to artemis.profile. */
     private static final List<String> JVM = List.of(
@@ -80,7 +80,7 @@ final class ArtemisPreset implements Preset {
 
     @Override
     public List<Path> jars() throws ProviderException {
-        return new Artifacts(
+        return new MavenArtifacts(
                         "artemis-" + variant.version,
                         List.of(
                                 "org.apache.artemis:artemis-jakarta-server:" + variant.version,
@@ -97,8 +97,8 @@ final class ArtemisPreset implements Preset {
     }
 
     @Override
-    public FactorySpec factory(String url) throws ProviderException {
-        return FactorySpec.of(jars(), "org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(jars(), "org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory", url);
     }
 
     @Override
@@ -107,7 +107,7 @@ final class ArtemisPreset implements Preset {
     }
 
     @Override
-    public Launch launch(Path directory, int port) throws ProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         long timeoutNs = variant.isImmediate() ? 1_000 : syncNs(directory);
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put("journal-type", variant.journal);
@@ -117,14 +117,14 @@ final class ArtemisPreset implements Preset {
         settings.put("security-enabled", false);
         settings.put("jvm", JVM);
         if (!isReplicated()) {
-            return new Launch(command(directory, "broker", port, timeoutNs, ""), settings);
+            return new BrokerLaunchSpec(command(directory, "broker", port, timeoutNs, ""), settings);
         }
         settings.put("ha-policy", "replication");
-        return new Launch(
+        return new BrokerLaunchSpec(
                 command(directory, "primary", port, timeoutNs, replication("primary", port, port + 1)),
                 settings,
                 List.of(command(directory, "backup", port + 1, timeoutNs, replication("backup", port + 1, port))),
-                IN_STEP);
+                IN_SYNC);
     }
 
     private boolean isReplicated() {
@@ -140,7 +140,7 @@ final class ArtemisPreset implements Preset {
             throws ProviderException, IOException {
         Path configuration = directory.resolve(name + ".xml");
         Files.writeString(configuration, configuration(directory.resolve(name), port, timeoutNs, more));
-        return Launch.peer(JVM, jars(), "artemis", configuration.toString());
+        return BrokerLaunchSpec.peer(JVM, jars(), "artemis", configuration.toString());
     }
 
     /** The additional configuration of a replicated pair. */
@@ -159,7 +159,7 @@ final class ArtemisPreset implements Preset {
 
     /** Calibrates the timeout as {@code artemis create} does: the time to write and sync one block. */
     private static long syncNs(Path directory) throws IOException {
-        return new Limits(directory, CALIBRATION_MS).sync(BLOCK_LENGTH).getValueAtPercentile(MEDIAN);
+        return new HardwareLimits(directory, CALIBRATION_MS).sync(BLOCK_LENGTH).getValueAtPercentile(MEDIAN);
     }
 
     private String configuration(Path data, int port, long timeoutNs, String more) {

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A three-node Epona cluster on this machine. */
-final class EponaClusterPreset implements Preset {
+final class EponaClusterPreset implements ProviderPreset {
     private static final int NODES = 3;
     /** Consecutive ports that each node uses for cluster traffic. */
     private static final int MEMBER_PORTS = 5;
@@ -51,7 +51,7 @@ final class EponaClusterPreset implements Preset {
     }
 
     @Override
-    public FactorySpec factory(String url) throws ProviderException {
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
         return single.factory(url);
     }
 
@@ -61,7 +61,7 @@ final class EponaClusterPreset implements Preset {
     }
 
     @Override
-    public Launch launch(Path directory, int port) throws ProviderException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException {
         List<List<String>> commands = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
             List<String> command = single.command(FLAGS, directory.resolve("node" + node), port + node);
@@ -69,6 +69,6 @@ final class EponaClusterPreset implements Preset {
                     "--cluster-node", Integer.toString(node), "--cluster-members", hosts(port + NODES, MEMBER_PORTS)));
             commands.add(command);
         }
-        return new Launch(commands.get(0), single.settings(), commands.subList(1, NODES), "");
+        return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, NODES), "");
     }
 }

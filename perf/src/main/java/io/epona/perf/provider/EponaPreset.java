@@ -1,6 +1,6 @@
 package io.epona.perf.provider;
 
-import io.epona.perf.machine.Machine;
+import io.epona.perf.machine.MachineDescription;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Epona as {@code epona run} starts it. */
-final class EponaPreset implements Preset {
+final class EponaPreset implements ProviderPreset {
     /** Set by the launcher: Epona's class path, {@code directory/*} for all jars of a directory. */
     private static final String JARS = "epona.perf.jars";
 
@@ -48,7 +48,7 @@ final class EponaPreset implements Preset {
         try {
             for (String entry : (set == null ? builtBeside() : set).split(File.pathSeparator)) {
                 if (entry.endsWith("/*")) {
-                    jars.addAll(Artifacts.list(Path.of(entry.substring(0, entry.length() - 2))));
+                    jars.addAll(MavenArtifacts.list(Path.of(entry.substring(0, entry.length() - 2))));
                 } else {
                     jars.add(Path.of(entry));
                 }
@@ -61,14 +61,14 @@ final class EponaPreset implements Preset {
 
     /** The server's class path in the build output of the checkout that contains this class. */
     private static String builtBeside() throws ProviderException {
-        for (Path up = Machine.codeLocation(); up != null; up = up.getParent()) {
+        for (Path up = MachineDescription.codeLocation(); up != null; up = up.getParent()) {
             Path server = up.resolve(SERVER);
             if (Files.isDirectory(server.resolve("lib"))) {
                 return server.resolve("classes") + File.pathSeparator + server.resolve("lib") + "/*";
             }
         }
         throw new ProviderException("Epona's jars not found; build Epona or specify them with -D" + JARS
-                + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + Machine.codeLocation());
+                + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + MachineDescription.codeLocation());
     }
 
     @Override
@@ -77,8 +77,8 @@ final class EponaPreset implements Preset {
     }
 
     @Override
-    public FactorySpec factory(String url) throws ProviderException {
-        return FactorySpec.of(jars(), "io.epona.jms.EponaConnectionFactory", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(jars(), "io.epona.jms.EponaConnectionFactory", url);
     }
 
     @Override
@@ -88,12 +88,12 @@ final class EponaPreset implements Preset {
 
     /** @param further additional settings, by their keys in the configuration file */
     @Override
-    public Preset with(Map<String, String> further) {
+    public ProviderPreset with(Map<String, String> further) {
         return new EponaPreset(Map.copyOf(further));
     }
 
     @Override
-    public Launch launch(Path directory, int port) throws ProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         List<String> command = command(List.of(), directory.resolve("data"), port);
         Map<String, Object> described = new LinkedHashMap<>(settings());
         if (!settings.isEmpty()) {
@@ -106,14 +106,14 @@ final class EponaPreset implements Preset {
             command.addAll(List.of("--config", file.toString()));
             described.putAll(settings);
         }
-        return new Launch(command, described);
+        return new BrokerLaunchSpec(command, described);
     }
 
     /** Returns the command line that starts a broker. The caller may append options. */
     List<String> command(List<String> flags, Path data, int port) throws ProviderException {
         List<String> options = new ArrayList<>(List.of(options()));
         options.addAll(flags);
-        List<String> command = Launch.java(options, jars());
+        List<String> command = BrokerLaunchSpec.java(options, jars());
         command.addAll(List.of("io.epona.server.cli.EponaCli", "run", "--until-stdin-ends"));
         command.addAll(List.of("--port", Integer.toString(port), "--data", data.toString()));
         return command;

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Eclipse Open MQ with its file store and with fsync enabled, which is not its default. */
-final class OpenMqPreset implements Preset {
+final class OpenMqPreset implements ProviderPreset {
     /** The last version that runs on JDK 17. */
     static final String VERSION = "6.5.1";
 
-    private static final Artifacts ARTIFACTS =
-            new Artifacts("openmq-" + VERSION, List.of("org.glassfish.mq:mq-distribution:" + VERSION + ":zip"));
+    private static final MavenArtifacts ARTIFACTS =
+            new MavenArtifacts("openmq-" + VERSION, List.of("org.glassfish.mq:mq-distribution:" + VERSION + ":zip"));
 
     /** The default heap of 192 MiB is too small for a backlog. */
     private static final List<String> JVM = List.of("-Xms192m", "-Xmx1g", "-Xss256k", "-XX:MaxGCPauseMillis=5000");
@@ -54,8 +54,8 @@ final class OpenMqPreset implements Preset {
     }
 
     @Override
-    public FactorySpec factory(String url) throws ProviderException {
-        return new FactorySpec(
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return new ConnectionFactorySpec(
                 jars(), "com.sun.messaging.ConnectionFactory", null, Map.of("imqAddressList", url), null);
     }
 
@@ -65,7 +65,7 @@ final class OpenMqPreset implements Preset {
     }
 
     @Override
-    public Launch launch(Path directory, int port) throws ProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         Path home = home();
         Path var = directory.resolve("var");
         Files.createDirectories(var.resolve("instances"));
@@ -77,8 +77,8 @@ final class OpenMqPreset implements Preset {
         List<String> arguments = new ArrayList<>(List.of("main", "com.sun.messaging.jmq.jmsserver.Broker"));
         arguments.addAll(List.of("-name", "perf", "-port", Integer.toString(port), "-silent"));
         SETTINGS.forEach(setting -> arguments.add("-D" + setting));
-        return new Launch(
-                Launch.peer(options, jars(), arguments.toArray(String[]::new)),
+        return new BrokerLaunchSpec(
+                BrokerLaunchSpec.peer(options, jars(), arguments.toArray(String[]::new)),
                 Map.of("settings", SETTINGS, "jvm", JVM));
     }
 }

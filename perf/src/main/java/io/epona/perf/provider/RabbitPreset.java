@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** RabbitMQ through its JMS client. The broker is not a Java program and must be started manually. */
-final class RabbitPreset implements Preset {
+final class RabbitPreset implements ProviderPreset {
     static final String VERSION = "3.5.0";
 
-    private static final Artifacts ARTIFACTS = new Artifacts(
+    private static final MavenArtifacts ARTIFACTS = new MavenArtifacts(
             "rabbitmq-jms-" + VERSION,
             List.of("com.rabbitmq.jms:rabbitmq-jms:" + VERSION, "org.slf4j:slf4j-nop:1.7.36"));
 
@@ -35,8 +35,8 @@ final class RabbitPreset implements Preset {
     }
 
     @Override
-    public FactorySpec factory(String url) throws ProviderException {
-        return FactorySpec.of(jars(), "com.rabbitmq.jms.admin.RMQConnectionFactory", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(jars(), "com.rabbitmq.jms.admin.RMQConnectionFactory", url);
     }
 
     @Override
@@ -45,7 +45,7 @@ final class RabbitPreset implements Preset {
     }
 
     @Override
-    public Launch launch(Path directory, int port) throws ProviderException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException {
         throw new ProviderException("the harness cannot start this broker; pass the URL of a running one: provider="
                 + name() + " url=" + url(0));
     }

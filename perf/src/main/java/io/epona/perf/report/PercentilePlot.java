@@ -44,7 +44,7 @@ final class PercentilePlot {
     }
 
     String svg() {
-        Svg svg = new Svg(WIDTH, HEIGHT);
+        SvgBuilder svg = new SvgBuilder(WIDTH, HEIGHT);
         for (int decade = 0; decade <= decadesRight; decade++) {
             double x = x(decade);
             svg.line(x, TOP, x, HEIGHT - BOTTOM, GREY)
@@ -52,13 +52,13 @@ final class PercentilePlot {
         }
         for (int decade = lowDecade; decade <= highDecade; decade++) {
             double y = y(Math.pow(10, decade));
-            svg.line(LEFT, y, WIDTH - RIGHT, y, GREY).label(LEFT - 6, y + 4, "end", Figures.ms(Math.pow(10, decade)));
+            svg.line(LEFT, y, WIDTH - RIGHT, y, GREY).label(LEFT - 6, y + 4, "end", FigureFormat.ms(Math.pow(10, decade)));
         }
         svg.label(LEFT, TOP - 6, "end", "ms");
         for (int i = 0; i < histograms.size(); i++) {
             int y = TOP + (i + 1) * LEGEND_LINE;
-            svg.polyline(points(histograms.get(i)), Svg.colour(i))
-                    .bar(WIDTH - RIGHT + 12, y - 10, 12, 12, Svg.colour(i))
+            svg.polyline(points(histograms.get(i)), SvgBuilder.colour(i))
+                    .bar(WIDTH - RIGHT + 12, y - 10, 12, 12, SvgBuilder.colour(i))
                     .label(WIDTH - RIGHT + 30, y, "start", names.get(i));
         }
         return svg.end();

@@ -1,5 +1,5 @@
 /**
  * Human-readable output: terminal reports, HdrHistogram logs, and self-contained HTML comparisons. Works on {@link
- * io.epona.perf.result.RunResult}s and does not depend on JMS.
+ * io.epona.perf.result.BenchmarkResult}s and does not depend on JMS.
  */
 package io.epona.perf.report;

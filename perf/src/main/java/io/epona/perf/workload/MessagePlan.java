@@ -8,34 +8,34 @@ import java.util.List;
  * previous one, so that all combinations occur. Immutable.
  */
 public final class MessagePlan {
-    private final int places;
+    private final int destinationCount;
     private final List<Integer> priorities;
     private final int parts;
     private final int groups;
-    private final boolean isCut;
+    private final boolean hasDisconnects;
 
     /** The plan of a workload. */
     public MessagePlan(Workload workload) {
-        places = workload.places().count();
+        destinationCount = workload.destinations().count();
         priorities = workload.content().priorities();
-        parts = workload.parts();
+        parts = workload.partitions();
         groups = workload.content().groups();
-        isCut = workload.cutIntervalS() > 0;
+        hasDisconnects = workload.cutIntervalS() > 0;
     }
 
     /** The number of destinations. */
-    public int places() {
-        return places;
+    public int destinationCount() {
+        return destinationCount;
     }
 
     /** Index of the destination. */
-    public int place(long sequence) {
-        return (int) (sequence % places);
+    public int destinationIndex(long sequence) {
+        return (int) (sequence % destinationCount);
     }
 
     /** The index of the priority. Order is guaranteed within a lane, but not across lanes. */
     public int lane(long sequence) {
-        return (int) (sequence / places % priorities.size());
+        return (int) (sequence / destinationCount % priorities.size());
     }
 
     /** The number of lanes. */
@@ -50,7 +50,7 @@ public final class MessagePlan {
 
     /** The partition: the index of the destination's consumer whose selector matches the message. */
     public int part(long sequence) {
-        return (int) (sequence / places / priorities.size() % parts);
+        return (int) (sequence / destinationCount / priorities.size() % parts);
     }
 
     /** Whether messages carry a partition property. */
@@ -60,12 +60,12 @@ public final class MessagePlan {
 
     /** The group number. Call only if {@link #hasGroups} is true. */
     public int group(long sequence) {
-        return (int) (sequence / places / priorities.size() / parts % groups);
+        return (int) (sequence / destinationCount / priorities.size() / parts % groups);
     }
 
     /** Whether consumers get disconnected, so that messages may be redelivered late and to other consumers. */
-    public boolean isCut() {
-        return isCut;
+    public boolean hasDisconnects() {
+        return hasDisconnects;
     }
 
     /** Whether messages carry a group. */

@@ -8,18 +8,18 @@ import java.util.Map;
  *
  * @param sending the producer settings
  * @param consuming the consumer settings
- * @param places the destinations
+ * @param destinations the destinations
  * @param content the message settings
  * @param span the phases and stop conditions
  * @param isXa whether producers and consumers use XA transactions with two-phase commit
  * @param cutIntervalS seconds between consumer disconnects; 0: never
  */
 public record Workload(
-        Sending sending,
-        Consuming consuming,
-        Places places,
-        Content content,
-        Span span,
+        ProducerWorkload sending,
+        ConsumerWorkload consuming,
+        WorkloadDestinations destinations,
+        WorkloadMessages content,
+        WorkloadDuration span,
         boolean isXa,
         int cutIntervalS) {
     private static final int MAX_CUT_INTERVAL_S = 86_400;
@@ -31,45 +31,45 @@ public record Workload(
      */
     public Workload {
         int consumers = consuming.consumers();
-        if (places.isTopic() && span.isBacklog()) {
+        if (destinations.isTopic() && span.isBacklog()) {
             throw new IllegalArgumentException("a topic keeps no backlog for later subscribers: topic=true");
         }
-        if (consuming.usesSelectors() && !places.isTopic() && consumers % places.count() != 0) {
+        if (consuming.usesSelectors() && !destinations.isTopic() && consumers % destinations.count() != 0) {
             throw new IllegalArgumentException("selectors require the same number of consumers on every queue: consumers="
-                    + consumers + " queues=" + places.count());
+                    + consumers + " queues=" + destinations.count());
         }
-        if (isXa && (sending.batch() == 0 || consuming.acknowledge() != Consuming.Acknowledge.TRANSACTED)) {
+        if (isXa && (sending.batch() == 0 || consuming.acknowledge() != ConsumerWorkload.Acknowledge.TRANSACTED)) {
             throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch=" + sending.batch()
                     + " ack=" + consuming.acknowledge());
         }
-        Ranges.require("cut-every", cutIntervalS, 0, MAX_CUT_INTERVAL_S);
+        OptionRangeCheck.require("cut-every", cutIntervalS, 0, MAX_CUT_INTERVAL_S);
         if (cutIntervalS > 0
-                && (isXa || places.isTopic() || consuming.acknowledge() != Consuming.Acknowledge.TRANSACTED)) {
+                && (isXa || destinations.isTopic() || consuming.acknowledge() != ConsumerWorkload.Acknowledge.TRANSACTED)) {
             throw new IllegalArgumentException(
                     "disconnecting consumers requires local transactions and queues:"
-                            + " cut-every=" + cutIntervalS + " xa=" + isXa + " topic=" + places.isTopic() + " ack="
+                            + " cut-every=" + cutIntervalS + " xa=" + isXa + " topic=" + destinations.isTopic() + " ack="
                             + consuming.acknowledge());
         }
-        int placesOfOne = places.isTopic() ? places.count() : (places.count() + consumers - 1) / consumers;
+        int placesOfOne = destinations.isTopic() ? destinations.count() : (destinations.count() + consumers - 1) / consumers;
         if (placesOfOne > 1 && !consuming.usesListener()) {
             throw new IllegalArgumentException(
                     "receive() supports only one destination per consumer; use a listener"
-                            + " for more: consume=receive destinations=" + places.count() + " consumers="
+                            + " for more: consume=receive destinations=" + destinations.count() + " consumers="
                             + consumers);
         }
     }
 
     /** The number of partitions into which selectors divide a destination's messages; 1 without selectors. */
-    public int parts() {
+    public int partitions() {
         if (!consuming.usesSelectors()) {
             return 1;
         }
-        return places.isTopic() ? consuming.consumers() : consuming.consumers() / places.count();
+        return destinations.isTopic() ? consuming.consumers() : consuming.consumers() / destinations.count();
     }
 
     /** The mean number of deliveries per message. */
     public double deliveriesPerMessage() {
-        return places.isTopic() ? (double) consuming.consumers() / parts() : 1;
+        return destinations.isTopic() ? (double) consuming.consumers() / partitions() : 1;
     }
 
     /** The settings, for reports and the result file. */
@@ -77,7 +77,7 @@ public record Workload(
         Map<String, Object> map = new LinkedHashMap<>();
         sending.describeTo(map);
         consuming.describeTo(map);
-        places.describeTo(map);
+        destinations.describeTo(map);
         content.describeTo(map);
         span.describeTo(map);
         map.put("xa", isXa);

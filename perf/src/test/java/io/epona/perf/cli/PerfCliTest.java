@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.perf.result.Results;
-import io.epona.perf.result.RunResult;
+import io.epona.perf.result.SampleResults;
+import io.epona.perf.result.BenchmarkResult;
 import io.epona.protocol.Durability;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -83,7 +83,7 @@ class PerfCliTest {
         assertEquals(0, code, err + " " + out);
         assertTrue(out.toString().contains("nothing lost, duplicated or reordered"), out.toString());
         assertTrue(err.toString().contains("end-to-end p50"), "live line: " + err);
-        RunResult result = RunResult.read(json);
+        BenchmarkResult result = BenchmarkResult.read(json);
         assertEquals("mine", result.label());
         assertTrue(
                 result.arguments().contains("--in-flight"), result.arguments().toString());
@@ -171,8 +171,8 @@ class PerfCliTest {
 
     @Test
     void shouldCompareResultsInOnePage() throws Exception {
-        Results.of("a", 100, 1_000_000).writeTo(directory.resolve("a.json"));
-        Results.of("b", 300, 500_000).writeTo(directory.resolve("b.json"));
+        SampleResults.of("a", 100, 1_000_000).writeTo(directory.resolve("a.json"));
+        SampleResults.of("b", 300, 500_000).writeTo(directory.resolve("b.json"));
         Path html = directory.resolve("page.html");
 
         int code = perf(

@@ -4,9 +4,9 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaBytesMessage;
 import io.epona.jms.message.EponaMessage;
-import io.epona.jms.message.MessageDecoder;
-import io.epona.jms.message.MessageEncoder;
-import io.epona.jms.message.Messages;
+import io.epona.jms.message.JmsMessageDecoder;
+import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.message.JmsMessageFactory;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -36,9 +36,9 @@ public class CodecJmh {
     @Param({"0", "1024", "65536"})
     private int bodyLength;
 
-    private final MessageEncoder encoder = new MessageEncoder();
-    private final MessageDecoder decoder = new MessageDecoder();
-    private final EponaBytesMessage message = Messages.bytes();
+    private final JmsMessageEncoder encoder = new JmsMessageEncoder();
+    private final JmsMessageDecoder decoder = new JmsMessageDecoder();
+    private final EponaBytesMessage message = JmsMessageFactory.bytes();
     private NioBuffer buffer;
     private byte[] encoded;
 

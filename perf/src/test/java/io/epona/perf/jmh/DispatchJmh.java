@@ -1,11 +1,11 @@
 package io.epona.perf.jmh;
 
 import io.epona.broker.queue.DeliveryTarget;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
-import io.epona.broker.queue.Turn;
+import io.epona.broker.queue.DispatchTurn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +37,7 @@ public class DispatchJmh {
     private static final int LENGTH = 1024;
     private static final int PRIORITY = 4;
     private static final long EVERYTHING = Long.MAX_VALUE;
-    private static final int TRAITS = EntryTraits.of(1, false, 0);
+    private static final int TRAITS = QueueEntryAttributes.of(1, false, 0);
 
     /** Number of round-robin consumers. */
     @Param({"1", "64"})
@@ -64,7 +64,7 @@ public class DispatchJmh {
                 }
 
                 @Override
-                public void deliver(long deliveryId, EntryChunk chunk, int index) {
+                public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
                     handedOut++;
                 }
             });
@@ -90,7 +90,7 @@ public class DispatchJmh {
         for (QueueConsumer taker : takers) {
             taker.addCredit(BATCH, BATCH * LENGTH);
         }
-        queue.dispatch(new Turn().begin(EVERYTHING, 0, BATCH, 1, queue::remove));
+        queue.dispatch(new DispatchTurn().begin(EVERYTHING, 0, BATCH, 1, queue::remove));
         for (QueueConsumer taker : takers) {
             taker.takeInFlight(Long.MIN_VALUE, Long.MAX_VALUE, queue::remove);
         }

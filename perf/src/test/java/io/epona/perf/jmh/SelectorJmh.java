@@ -1,12 +1,12 @@
 package io.epona.perf.jmh;
 
-import io.epona.broker.selector.Selector;
+import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.selector.SelectorSyntaxException;
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaTextMessage;
-import io.epona.jms.message.MessageEncoder;
-import io.epona.jms.message.Messages;
+import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.message.JmsMessageFactory;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -43,9 +43,9 @@ public class SelectorJmh {
     private String text;
 
     private final NioBuffer encoded = NioBuffer.growable(CAPACITY);
-    private final MessageEncoder encoder = new MessageEncoder();
-    private final EponaTextMessage message = Messages.text();
-    private Selector selector;
+    private final JmsMessageEncoder encoder = new JmsMessageEncoder();
+    private final EponaTextMessage message = JmsMessageFactory.text();
+    private MessageSelector selector;
     private int length;
 
     /** Parses the selector and encodes a message that matches it or narrowly misses. */
@@ -59,13 +59,13 @@ public class SelectorJmh {
         message.setStringProperty("region", "apac");
         message.setText("two horses");
         length = encoder.encode(message, encoded, 0);
-        selector = Selector.parse(text);
+        selector = MessageSelector.parse(text);
     }
 
     /** Parses the selector. */
     @Benchmark
-    public Selector parse() throws SelectorSyntaxException {
-        return Selector.parse(text);
+    public MessageSelector parse() throws SelectorSyntaxException {
+        return MessageSelector.parse(text);
     }
 
     /** Evaluates it on a message. */

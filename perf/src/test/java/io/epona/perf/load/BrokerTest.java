@@ -3,7 +3,7 @@ package io.epona.perf.load;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.perf.provider.Connector;
+import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.workload.Workload;
 import io.epona.protocol.Durability;
 import jakarta.jms.ConnectionFactory;
@@ -52,7 +52,7 @@ abstract class BrokerTest {
                 workload);
     }
 
-    private LoadOutcome run(Connector connector, Workload workload) throws Exception {
+    private LoadOutcome run(JmsConnectionSupplier connector, Workload workload) throws Exception {
         return new LoadRun(connector, workload, runs.incrementAndGet(), tick -> {}).run();
     }
 }

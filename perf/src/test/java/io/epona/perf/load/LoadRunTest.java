@@ -3,13 +3,13 @@ package io.epona.perf.load;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.perf.workload.Consuming;
-import io.epona.perf.workload.Consuming.Acknowledge;
-import io.epona.perf.workload.Content;
-import io.epona.perf.workload.Places;
-import io.epona.perf.workload.Sending;
-import io.epona.perf.workload.Sizes;
-import io.epona.perf.workload.Span;
+import io.epona.perf.workload.ConsumerWorkload;
+import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
+import io.epona.perf.workload.WorkloadMessages;
+import io.epona.perf.workload.WorkloadDestinations;
+import io.epona.perf.workload.ProducerWorkload;
+import io.epona.perf.workload.BodySizeDistribution;
+import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,38 +26,38 @@ class LoadRunTest extends BrokerTest {
 
     static Stream<Arguments> shouldDeliverAll() {
         Workloads small = Workloads.of(MESSAGES);
-        Consuming three = new Consuming(3, Acknowledge.AUTO, 1, true, false);
+        ConsumerWorkload three = new ConsumerWorkload(3, Acknowledge.AUTO, 1, true, false);
         return Stream.of(
                 Arguments.of("closed loop", small),
-                Arguments.of("window", small.with(new Sending(2, 0, 16, 0, true, 0))),
+                Arguments.of("window", small.with(new ProducerWorkload(2, 0, 16, 0, true, 0))),
                 Arguments.of(
                         "transacted",
-                        small.with(new Sending(1, 0, 0, 7, true, 0))
-                                .with(new Consuming(1, Acknowledge.TRANSACTED, 7, false, false))),
-                Arguments.of("transactions above the in-flight limit", small.with(new Sending(2, 0, 0, 100, true, 50))),
+                        small.with(new ProducerWorkload(1, 0, 0, 7, true, 0))
+                                .with(new ConsumerWorkload(1, Acknowledge.TRANSACTED, 7, false, false))),
+                Arguments.of("transactions above the in-flight limit", small.with(new ProducerWorkload(2, 0, 0, 100, true, 50))),
                 Arguments.of("XA", small.xa(1)),
                 Arguments.of("XA in batches", small.xa(7)),
                 Arguments.of(
-                        "CLIENT acknowledgement", small.with(new Consuming(1, Acknowledge.CLIENT, 10, false, false))),
-                Arguments.of("DUPS_OK", small.with(new Consuming(1, Acknowledge.DUPS_OK, 1, true, false))),
-                Arguments.of("receive", small.with(new Consuming(2, Acknowledge.AUTO, 1, false, false))),
+                        "CLIENT acknowledgement", small.with(new ConsumerWorkload(1, Acknowledge.CLIENT, 10, false, false))),
+                Arguments.of("DUPS_OK", small.with(new ConsumerWorkload(1, Acknowledge.DUPS_OK, 1, true, false))),
+                Arguments.of("receive", small.with(new ConsumerWorkload(2, Acknowledge.AUTO, 1, false, false))),
                 Arguments.of(
                         "non-persistent",
-                        small.with(new Sending(3, 0, 0, 0, false, 100)).with(three)),
-                Arguments.of("topic", small.with(new Places(true, 2)).with(three)),
+                        small.with(new ProducerWorkload(3, 0, 0, 0, false, 100)).with(three)),
+                Arguments.of("topic", small.with(new WorkloadDestinations(true, 2)).with(three)),
                 Arguments.of(
                         "topic with selectors",
-                        small.with(new Places(true, 1)).with(new Consuming(3, Acknowledge.AUTO, 1, true, true))),
+                        small.with(new WorkloadDestinations(true, 1)).with(new ConsumerWorkload(3, Acknowledge.AUTO, 1, true, true))),
                 Arguments.of(
                         "queues with selectors",
-                        small.with(new Places(false, 2)).with(new Consuming(4, Acknowledge.AUTO, 1, true, true))),
-                Arguments.of("many queues", small.with(new Places(false, 50)).with(three)),
+                        small.with(new WorkloadDestinations(false, 2)).with(new ConsumerWorkload(4, Acknowledge.AUTO, 1, true, true))),
+                Arguments.of("many queues", small.with(new WorkloadDestinations(false, 50)).with(three)),
                 Arguments.of(
                         "sizes and priorities",
-                        small.with(new Content(Sizes.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
-                Arguments.of("customers", small.with(new Content(Sizes.parse("100"), List.of(4), 0, 5))),
-                Arguments.of("groups", small.with(new Content(Sizes.parse("100"), List.of(4), 5))),
-                Arguments.of("open loop", small.with(new Sending(2, 2_000, 0, 0, true, 0))));
+                        small.with(new WorkloadMessages(BodySizeDistribution.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
+                Arguments.of("customers", small.with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 0, 5))),
+                Arguments.of("groups", small.with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 5))),
+                Arguments.of("open loop", small.with(new ProducerWorkload(2, 2_000, 0, 0, true, 0))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -78,7 +78,7 @@ class LoadRunTest extends BrokerTest {
     @Test
     void shouldDrainABacklog() throws Exception {
         LoadOutcome outcome = run(Workloads.of(MESSAGES)
-                .with(new Span(0, 20_000, MESSAGES, true, 3_000))
+                .with(new WorkloadDuration(0, 20_000, MESSAGES, true, 3_000))
                 .build());
 
         assertTrue(outcome.verification().isGood(), outcome.verification().text());
@@ -91,8 +91,8 @@ class LoadRunTest extends BrokerTest {
     @Test
     void shouldMeasureOnlySendsScheduledAfterTheWarmUp() throws Exception {
         LoadOutcome outcome = run(Workloads.of(0)
-                .with(new Sending(1, 200, 0, 0, false, 0))
-                .with(new Span(500, 500, 0, false, 3_000))
+                .with(new ProducerWorkload(1, 200, 0, 0, false, 0))
+                .with(new WorkloadDuration(500, 500, 0, false, 3_000))
                 .build());
 
         assertTrue(outcome.verification().isGood(), outcome.verification().text());
@@ -106,8 +106,8 @@ class LoadRunTest extends BrokerTest {
     @Test
     void shouldWarmUpAnOpenLoopOfLargeTransactions() throws Exception {
         LoadOutcome outcome = run(Workloads.of(0)
-                .with(new Sending(1, 2_000, 0, 1_200, true, 0))
-                .with(new Span(500, 1_000, 0, false, 3_000))
+                .with(new ProducerWorkload(1, 2_000, 0, 1_200, true, 0))
+                .with(new WorkloadDuration(500, 1_000, 0, false, 3_000))
                 .build());
 
         assertTrue(outcome.verification().isGood(), outcome.verification().text());
@@ -118,8 +118,8 @@ class LoadRunTest extends BrokerTest {
     @Test
     void shouldMarkARateThatItMissed() throws Exception {
         LoadOutcome outcome = run(Workloads.of(0)
-                .with(new Sending(1, 50_000_000, 0, 0, true, 0))
-                .with(new Span(0, 500, 0, false, 3_000))
+                .with(new ProducerWorkload(1, 50_000_000, 0, 0, true, 0))
+                .with(new WorkloadDuration(0, 500, 0, false, 3_000))
                 .build());
 
         assertTrue(outcome.rates().isMissed(), outcome.rates().toString());

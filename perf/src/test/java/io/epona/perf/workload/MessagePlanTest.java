@@ -3,7 +3,7 @@ package io.epona.perf.workload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.epona.perf.workload.Consuming.Acknowledge;
+import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,14 +13,14 @@ class MessagePlanTest {
     @Test
     void shouldGoThroughAllCombinations() {
         MessagePlan plan = new MessagePlan(Workloads.of(1)
-                .with(new Places(false, 3))
-                .with(new Content(Sizes.parse("100"), List.of(0, 9), 5))
-                .with(new Consuming(6, Acknowledge.AUTO, 1, true, true))
+                .with(new WorkloadDestinations(false, 3))
+                .with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(0, 9), 5))
+                .with(new ConsumerWorkload(6, Acknowledge.AUTO, 1, true, true))
                 .build());
 
         Set<List<Integer>> seen = new HashSet<>();
         for (long sequence = 0; sequence < 3 * 2 * 2 * 5; sequence++) {
-            seen.add(List.of(plan.place(sequence), plan.priority(sequence), plan.part(sequence), plan.group(sequence)));
+            seen.add(List.of(plan.destinationIndex(sequence), plan.priority(sequence), plan.part(sequence), plan.group(sequence)));
         }
 
         assertEquals(3 * 2 * 2 * 5, seen.size());
@@ -29,7 +29,7 @@ class MessagePlanTest {
     @Test
     void shouldHaveNoPartsWithoutSelectors() {
         MessagePlan plan = new MessagePlan(Workloads.of(1)
-                .with(new Consuming(4, Acknowledge.AUTO, 1, true, false))
+                .with(new ConsumerWorkload(4, Acknowledge.AUTO, 1, true, false))
                 .build());
 
         assertFalse(plan.hasParts());

@@ -1,18 +1,18 @@
 package io.epona.perf.workload;
 
-import io.epona.perf.workload.Consuming.Acknowledge;
+import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
 import java.util.List;
 
 /** Small workloads for tests, to be changed in one point each. */
-public record Workloads(Sending sending, Consuming consuming, Places places, Content content, Span span, boolean isXa) {
+public record Workloads(ProducerWorkload sending, ConsumerWorkload consuming, WorkloadDestinations places, WorkloadMessages content, WorkloadDuration span, boolean isXa) {
     /** One producer, one consumer, one queue, small messages, at most {@code messages} of them. */
     public static Workloads of(long messages) {
         return new Workloads(
-                new Sending(1, 0, 0, 0, true, 10_000),
-                new Consuming(1, Acknowledge.AUTO, 100, true, false),
-                new Places(false, 1),
-                new Content(Sizes.parse("100"), List.of(4), 0),
-                new Span(0, 20_000, messages, false, 3_000),
+                new ProducerWorkload(1, 0, 0, 0, true, 10_000),
+                new ConsumerWorkload(1, Acknowledge.AUTO, 100, true, false),
+                new WorkloadDestinations(false, 1),
+                new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 0),
+                new WorkloadDuration(0, 20_000, messages, false, 3_000),
                 false);
     }
 
@@ -22,35 +22,35 @@ public record Workloads(Sending sending, Consuming consuming, Places places, Con
     }
 
     /** Replaces the producer settings. */
-    public Workloads with(Sending other) {
+    public Workloads with(ProducerWorkload other) {
         return new Workloads(other, consuming, places, content, span, isXa);
     }
 
     /** Replaces the consumer settings. */
-    public Workloads with(Consuming other) {
+    public Workloads with(ConsumerWorkload other) {
         return new Workloads(sending, other, places, content, span, isXa);
     }
 
     /** Replaces the destinations. */
-    public Workloads with(Places other) {
+    public Workloads with(WorkloadDestinations other) {
         return new Workloads(sending, consuming, other, content, span, isXa);
     }
 
     /** Replaces the message content. */
-    public Workloads with(Content other) {
+    public Workloads with(WorkloadMessages other) {
         return new Workloads(sending, consuming, places, other, span, isXa);
     }
 
     /** Replaces the span. */
-    public Workloads with(Span other) {
+    public Workloads with(WorkloadDuration other) {
         return new Workloads(sending, consuming, places, content, other, isXa);
     }
 
     /** Uses XA transactions of this many messages for both producers and consumers. */
     public Workloads xa(int batch) {
         return new Workloads(
-                new Sending(1, 0, 0, batch, true, 0),
-                new Consuming(1, Acknowledge.TRANSACTED, batch, false, false),
+                new ProducerWorkload(1, 0, 0, batch, true, 0),
+                new ConsumerWorkload(1, Acknowledge.TRANSACTED, batch, false, false),
                 places,
                 content,
                 span,

@@ -10,8 +10,8 @@ package io.epona.testing.driver;
 public record ConsumerSpec(
         int id,
         SessionId session,
-        Address destination,
-        Selector selector,
+        DestinationAddress destination,
+        ModelSelector selector,
         Kind kind,
         String subscription,
         boolean isNoLocal,
@@ -40,7 +40,7 @@ public record ConsumerSpec(
     public String toString() {
         return "consumer " + id + "(" + session + " " + destination
                 + (destination.isTopic() ? " " + kind + " " + subscription : "")
-                + (selector == Selector.ALL ? "" : " " + selector) + (isNoLocal ? " noLocal" : "")
+                + (selector == ModelSelector.ALL ? "" : " " + selector) + (isNoLocal ? " noLocal" : "")
                 + (priority == 0 ? "" : " priority=" + priority) + (fromMs == NOW ? "" : " fromMs=" + fromMs) + ")";
     }
 }

@@ -16,7 +16,7 @@ public interface FaultDriver {
     void setClock(long newNowMs);
 
     /** Restarts the broker. All clients resume, except those that are replaced by new ones. */
-    void restart(Restart how, Set<Integer> lostClients);
+    void restart(RestartKind how, Set<Integer> lostClients);
 
     /** Makes the broker crash at some point of the next call, which then resumes and repeats its requests. */
     void armCrash();

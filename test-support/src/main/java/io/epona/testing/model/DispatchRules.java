@@ -1,8 +1,8 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.Delivery;
-import io.epona.testing.driver.Labels;
-import io.epona.testing.driver.Message;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelMessage;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -14,10 +14,10 @@ import java.util.function.Supplier;
  * the broker, any choice is accepted. An instance is valid while the model changes only by deliveries.
  */
 final class DispatchRules {
-    private final Topology topology;
-    private final Map<Source, SourceIndex> indexes = new HashMap<>();
+    private final TopologyModel topology;
+    private final Map<ModelQueue, ModelQueueIndex> indexes = new HashMap<>();
 
-    DispatchRules(Topology topology) {
+    DispatchRules(TopologyModel topology) {
         this.topology = topology;
     }
 
@@ -28,12 +28,12 @@ final class DispatchRules {
         MUST
     }
 
-    private SourceIndex indexOf(Receiver consumer) {
-        return indexes.computeIfAbsent(consumer.source, SourceIndex::new);
+    private ModelQueueIndex indexOf(ModelConsumer consumer) {
+        return indexes.computeIfAbsent(consumer.source, ModelQueueIndex::new);
     }
 
     /** The ready copy that a delivery is of; null if there is none. */
-    Copy find(Receiver consumer, Delivery delivery) {
+    ModelMessageCopy find(ModelConsumer consumer, ObservedDelivery delivery) {
         return indexOf(consumer).find(delivery);
     }
 
@@ -42,13 +42,13 @@ final class DispatchRules {
      *
      * @param isAlone whether no other consumer of the source had credit in this step
      */
-    void deliver(Receiver consumer, Copy copy, Delivery delivery, boolean isAlone) {
+    void deliver(ModelConsumer consumer, ModelMessageCopy copy, ObservedDelivery delivery, boolean isAlone) {
         Supplier<String> details = () -> delivery + " to " + consumer + topology.describe(consumer.source.address);
         checkContent(copy, delivery);
-        Violation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
-        Violation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
-        Violation.unless(verdict(consumer, copy) != Verdict.NEVER, "delivered to the wrong consumer", details);
-        for (Copy other : indexOf(consumer).ready) {
+        ModelViolation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
+        ModelViolation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
+        ModelViolation.unless(verdict(consumer, copy) != Verdict.NEVER, "delivered to the wrong consumer", details);
+        for (ModelMessageCopy other : indexOf(consumer).ready) {
             if (other == copy) {
                 break;
             } else if (precedes(other, copy)) {
@@ -56,27 +56,27 @@ final class DispatchRules {
                 boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
                         ? verdict != Verdict.NEVER
                         : isAlone && verdict == Verdict.MUST;
-                Violation.unless(!isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
+                ModelViolation.unless(!isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
             }
         }
         consumer.credit--;
         consumer.held.add(copy);
         consumer.source.owner = consumer;
-        copy.state = Copy.State.DELIVERED;
+        copy.state = ModelMessageCopy.State.DELIVERED;
         copy.holder = consumer;
         copy.delivery = delivery;
         indexOf(consumer).onDelivered(copy);
     }
 
-    static void checkContent(Copy copy, Delivery delivery) {
-        Message message = copy.message();
-        Delivery.Headers headers =
-                new Delivery.Headers(message.isPersistent(), message.priority(), message.expirationMs() != 0);
+    static void checkContent(ModelMessageCopy copy, ObservedDelivery delivery) {
+        ModelMessage message = copy.message();
+        ObservedDelivery.Headers headers =
+                new ObservedDelivery.Headers(message.isPersistent(), message.priority(), message.expirationMs() != 0);
         boolean isInquiry = delivery.properties().containsKey("JMS_Epona_Xid");
-        Violation.unless(
+        ModelViolation.unless(
                 message.destination().equals(delivery.destination())
                         && headers.equals(delivery.headers())
-                        && message.labels().equals(Labels.of(delivery.properties()))
+                        && message.labels().equals(ModelMessageProperties.of(delivery.properties()))
                         && (isInquiry || Arrays.equals(message.body().bytes(), delivery.body())),
                 "message has changed",
                 () -> "expected=" + copy + " got=" + delivery + " " + delivery.headers() + " " + delivery.properties()
@@ -84,22 +84,22 @@ final class DispatchRules {
     }
 
     /** Of what became ready in this step, the broker may have delivered some before it had the rest. */
-    private boolean precedes(Copy first, Copy second) {
+    private boolean precedes(ModelMessageCopy first, ModelMessageCopy second) {
         boolean cameBefore = first.enteredStep == topology.step
                 && second.enteredStep == topology.step
                 && isSamePriority(first, second)
                 && !topology.unordered.contains(first);
-        return Copy.DELIVERY_ORDER.compare(first, second) < 0 && (first.readyStep < topology.step || cameBefore);
+        return ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0 && (first.readyStep < topology.step || cameBefore);
     }
 
-    private static boolean isSamePriority(Copy first, Copy second) {
+    private static boolean isSamePriority(ModelMessageCopy first, ModelMessageCopy second) {
         return first.message().priority() == second.message().priority();
     }
 
     /** A consumer that still has credit must have got all that it can. */
-    void checkNothingIsWithheld(Receiver consumer) {
-        for (Copy copy : indexOf(consumer).ready) {
-            Violation.unless(
+    void checkNothingIsWithheld(ModelConsumer consumer) {
+        for (ModelMessageCopy copy : indexOf(consumer).ready) {
+            ModelViolation.unless(
                     verdict(consumer, copy) != Verdict.MUST,
                     "message is not delivered",
                     () -> copy + " to " + consumer + topology.describe(consumer.source.address));
@@ -107,8 +107,8 @@ final class DispatchRules {
     }
 
     /** A consumer with credit left must not have lost a message to one with a lower priority. */
-    void checkPriority(Receiver consumer, Copy delivered) {
-        Violation.unless(
+    void checkPriority(ModelConsumer consumer, ModelMessageCopy delivered) {
+        ModelViolation.unless(
                 delivered.holder.spec.priority() >= consumer.spec.priority()
                         || delivered.message().labels().group() != null
                         || verdict(consumer, delivered) != Verdict.MUST,
@@ -116,8 +116,8 @@ final class DispatchRules {
                 () -> delivered + " instead of " + consumer);
     }
 
-    private Verdict verdict(Receiver consumer, Copy copy) {
-        Source source = consumer.source;
+    private Verdict verdict(ModelConsumer consumer, ModelMessageCopy copy) {
+        ModelQueue source = consumer.source;
         boolean isSelected = source.terms != null || consumer.spec.selector().selects(copy.message());
         if (!isSelected || topology.policy(source.address).pauses("receivers")) {
             return Verdict.NEVER;
@@ -127,36 +127,36 @@ final class DispatchRules {
         return exclusive.compareTo(grouped) < 0 ? exclusive : grouped;
     }
 
-    private Verdict byExclusivity(Receiver consumer) {
-        Source source = consumer.source;
-        if (source.exclusivity == Source.Exclusivity.OFF) {
+    private Verdict byExclusivity(ModelConsumer consumer) {
+        ModelQueue source = consumer.source;
+        if (source.exclusivity == ModelQueue.Exclusivity.OFF) {
             return Verdict.MUST;
         }
         boolean isOwned = source.owner != null && source.owner != consumer && !source.owner.isClosed;
-        List<Receiver> elsewhere = indexOf(consumer).holders.stream()
+        List<ModelConsumer> elsewhere = indexOf(consumer).holders.stream()
                 .filter(holder -> holder != consumer)
                 .toList();
-        if (source.exclusivity == Source.Exclusivity.ON
+        if (source.exclusivity == ModelQueue.Exclusivity.ON
                 && (isOwned || elsewhere.stream().anyMatch(holder -> isInOtherSession(holder, consumer)))) {
             return Verdict.NEVER;
         }
         // A source that has become exclusive chooses its consumer when nothing is in flight.
-        boolean isChoosing = source.exclusivity == Source.Exclusivity.UNSETTLED && !consumer.held.isEmpty();
+        boolean isChoosing = source.exclusivity == ModelQueue.Exclusivity.UNSETTLED && !consumer.held.isEmpty();
         return source.consumers.size() == 1 && elsewhere.isEmpty() && !isChoosing ? Verdict.MUST : Verdict.MAY;
     }
 
-    private static boolean isInOtherSession(Receiver holder, Receiver consumer) {
+    private static boolean isInOtherSession(ModelConsumer holder, ModelConsumer consumer) {
         return holder != null && !holder.session().equals(consumer.session());
     }
 
-    private Verdict byGroup(Receiver consumer, Copy copy) {
+    private Verdict byGroup(ModelConsumer consumer, ModelMessageCopy copy) {
         Verdict verdict = Verdict.MUST;
         if (copy.message().labels().group() == null) {
             return verdict;
         }
-        for (Copy other : indexOf(consumer).unsettled(copy.message().labels().group())) {
+        for (ModelMessageCopy other : indexOf(consumer).unsettled(copy.message().labels().group())) {
             boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
-            boolean isAhead = Copy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
+            boolean isAhead = ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
             boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;
             if (isInOtherSession(other.holder, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
                 return Verdict.NEVER;

@@ -1,12 +1,12 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.DestinationState;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Message;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,95 +33,95 @@ import java.util.stream.IntStream;
  */
 public final class ReferenceModel {
     private final BrokerSetup setup;
-    private final Topology topology;
-    private final Lifecycle lifecycle;
-    private final Consumers consumers;
-    private final Transactions transactions;
-    private final Schedules schedules;
+    private final TopologyModel topology;
+    private final MessageLifecycleModel lifecycle;
+    private final ConsumersModel consumers;
+    private final TransactionsModel transactions;
+    private final SchedulesModel schedules;
     private final long[] connections = new long[SessionId.CLIENTS];
     private long lastConnection;
     private boolean hasRaced;
 
     public ReferenceModel(BrokerSetup setup, long nowMs) {
         this.setup = setup;
-        topology = new Topology(setup);
+        topology = new TopologyModel(setup);
         topology.nowMs = nowMs;
-        lifecycle = new Lifecycle(topology);
-        consumers = new Consumers(topology, lifecycle);
-        transactions = new Transactions(topology, lifecycle);
-        schedules = new Schedules(topology);
+        lifecycle = new MessageLifecycleModel(topology);
+        consumers = new ConsumersModel(topology, lifecycle);
+        transactions = new TransactionsModel(topology, lifecycle);
+        schedules = new SchedulesModel(topology);
         Arrays.setAll(connections, client -> ++lastConnection);
     }
 
-    public Topology topology() {
+    public TopologyModel topology() {
         return topology;
     }
 
-    public Consumers consumers() {
+    public ConsumersModel consumers() {
         return consumers;
     }
 
-    public Transactions transactions() {
+    public TransactionsModel transactions() {
         return transactions;
     }
 
-    public Schedules schedules() {
+    public SchedulesModel schedules() {
         return schedules;
     }
 
-    public Sweeps sweeps() {
-        return new Sweeps(topology);
+    public BulkOperationsModel sweeps() {
+        return new BulkOperationsModel(topology);
     }
 
-    public History history() {
-        return new History(topology);
+    public HistoryModel history() {
+        return new HistoryModel(topology);
     }
 
     public void setClock(long nowMs) {
         topology.nowMs = nowMs;
     }
 
-    private Sender sender(SessionId session) {
-        return new Sender(session.client(), connections[session.client()]);
+    private ModelConnectionId sender(SessionId session) {
+        return new ModelConnectionId(session.client(), connections[session.client()]);
     }
 
     /** Whether a send outside of a transaction is accepted. Its destination is created in any case. */
-    public boolean accepts(Message message) {
+    public boolean accepts(ModelMessage message) {
         return topology.use(message.destination()) != null && !topology.isClosed(message.destination());
     }
 
-    public void publish(SessionId session, Message message) {
-        topology.publish(Arrival.of(message), sender(session));
+    public void publish(SessionId session, ModelMessage message) {
+        topology.publish(MessageArrival.of(message), sender(session));
     }
 
-    public Receiver open(ConsumerSpec spec) {
+    public ModelConsumer open(ConsumerSpec spec) {
         return consumers.open(spec, sender(spec.session()));
     }
 
-    public void commit(SessionId session, List<Copy> consumed) {
+    public void commit(SessionId session, List<ModelMessageCopy> consumed) {
         transactions.commit(session, consumed, sender(session));
     }
 
-    public void prepare(String branch, SessionId session, List<Copy> consumed) {
-        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && session.client() == Transactions.CHECKED_CLIENT;
+    public void prepare(String branch, SessionId session, List<ModelMessageCopy> consumed) {
+        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && session.client() == TransactionsModel.CHECKED_CLIENT;
         transactions.prepare(branch, session, consumed, sender(session), isChecked);
     }
 
-    public void createTemporary(int client, Address address) {
+    public void createTemporary(int client, DestinationAddress address) {
         topology.create(address).owner = client;
     }
 
     /** The consumers that end with a destination. */
-    public List<Receiver> consumersOf(Address address) {
+    public List<ModelConsumer> consumersOf(DestinationAddress address) {
         return consumers.all().stream()
                 .filter(consumer -> consumer.source.address.equals(address))
                 .toList();
     }
 
     /** Deletes a destination. Clients that consumed from it lose their connection, and resume. */
-    public void delete(Address address) {
+    public void delete(DestinationAddress address) {
         Set<Integer> disconnected = new TreeSet<>();
-        for (Receiver consumer : consumersOf(address)) {
+        for (ModelConsumer consumer : consumersOf(address)) {
             if (!consumer.isClosed) {
                 disconnected.add(consumer.session().client());
             }
@@ -154,17 +154,17 @@ public final class ReferenceModel {
      *
      * @return the deliveries whose messages were superseded, and are gone now
      */
-    public List<Delivery> restart(Set<Integer> lostClients) {
-        List<Delivery> gone = consumers.all().stream()
+    public List<ObservedDelivery> restart(Set<Integer> lostClients) {
+        List<ObservedDelivery> gone = consumers.all().stream()
                 .filter(consumer -> !lostClients.contains(consumer.session().client()))
                 .flatMap(consumer -> consumer.held.stream())
                 .filter(copy -> copy.isSuperseded && !copy.isVolatile())
-                .map(Copy::delivery)
+                .map(ModelMessageCopy::delivery)
                 .toList();
-        for (Source source : topology.sources()) {
+        for (ModelQueue source : topology.sources()) {
             List.copyOf(source.copies).stream()
                     .filter(copy -> copy.isVolatile() || copy.isSuperseded)
-                    .forEach(Copy::remove);
+                    .forEach(ModelMessageCopy::remove);
             source.owner = null;
         }
         for (int client : lostClients) {
@@ -195,7 +195,7 @@ public final class ReferenceModel {
 
     /** Whether one message can make another leave its queue, or keep it out, or a volatile one can be dead-lettered. */
     public boolean hasInterference() {
-        return topology.policy(Address.queue("")).hasLimit()
+        return topology.policy(DestinationAddress.queue("")).hasLimit()
                 || topology.destinations.keySet().stream().anyMatch(topology::isRestricted)
                 || topology.sources().stream()
                         .flatMap(source -> source.copies.stream())
@@ -208,15 +208,15 @@ public final class ReferenceModel {
      * @param browser lists a queue of the broker
      * @param isComplete false if a crash has cut the deliveries short
      */
-    public void settle(List<Delivery> deliveries, Function<Address, List<Delivery>> browser, boolean isComplete) {
-        Map<Source, Long> credited = consumers.all().stream()
+    public void settle(List<ObservedDelivery> deliveries, Function<DestinationAddress, List<ObservedDelivery>> browser, boolean isComplete) {
+        Map<ModelQueue, Long> credited = consumers.all().stream()
                 .filter(consumer -> consumer.credit > 0)
-                .collect(Collectors.groupingBy(Receiver::source, Collectors.counting()));
-        List<Delivery> unexplained = new ArrayList<>(deliveries);
-        List<Copy> delivered = new ArrayList<>();
+                .collect(Collectors.groupingBy(ModelConsumer::source, Collectors.counting()));
+        List<ObservedDelivery> unexplained = new ArrayList<>(deliveries);
+        List<ModelMessageCopy> delivered = new ArrayList<>();
         boolean isChanged = true;
         while (isChanged) {
-            List<Source> sources = topology.sources();
+            List<ModelQueue> sources = topology.sources();
             sources.removeIf(source -> source.copies.isEmpty());
             isChanged = anyOf(sources, lifecycle::applyClock) || schedules.fire() | transactions.ask();
             if (!isChanged) {
@@ -230,8 +230,8 @@ public final class ReferenceModel {
         }
         hasRaced |= lifecycle.endStep();
         if (!unexplained.isEmpty()) {
-            Receiver consumer = consumers.get(unexplained.get(0).consumer());
-            throw new Violation(
+            ModelConsumer consumer = consumers.get(unexplained.get(0).consumer());
+            throw new ModelViolation(
                     "delivered message is not ready there",
                     unexplained + (consumer == null ? "" : topology.describe(consumer.source.address)));
         }
@@ -243,23 +243,23 @@ public final class ReferenceModel {
     }
 
     /** A queue that gets dead letters serves its consumers before it evicts any, so queues go one at a time. */
-    private boolean evict(List<Source> sources) {
+    private boolean evict(List<ModelQueue> sources) {
         return anyOf(sources, source -> source.terms != null && lifecycle.evict(source))
                 || sources.stream().anyMatch(source -> source.terms == null && lifecycle.evict(source));
     }
 
-    private static boolean anyOf(List<Source> sources, Predicate<Source> action) {
+    private static boolean anyOf(List<ModelQueue> sources, Predicate<ModelQueue> action) {
         boolean isAny = false;
-        for (Source source : sources) {
+        for (ModelQueue source : sources) {
             isAny |= action.test(source);
         }
         return isAny;
     }
 
     private boolean explain(
-            DispatchRules dispatch, Delivery delivery, Map<Source, Long> credited, List<Copy> delivered) {
-        Receiver consumer = consumers.get(delivery.consumer());
-        Copy copy = consumer == null ? null : dispatch.find(consumer, delivery);
+            DispatchRules dispatch, ObservedDelivery delivery, Map<ModelQueue, Long> credited, List<ModelMessageCopy> delivered) {
+        ModelConsumer consumer = consumers.get(delivery.consumer());
+        ModelMessageCopy copy = consumer == null ? null : dispatch.find(consumer, delivery);
         if (copy != null) {
             dispatch.deliver(consumer, copy, delivery, credited.getOrDefault(consumer.source, 0L) == 1);
             delivered.add(copy);
@@ -267,10 +267,10 @@ public final class ReferenceModel {
         return copy != null;
     }
 
-    private void checkConsumersWithCredit(List<Copy> delivered) {
+    private void checkConsumersWithCredit(List<ModelMessageCopy> delivered) {
         DispatchRules dispatch = new DispatchRules(topology);
-        Map<Source, List<Copy>> bySource = delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
-        for (Receiver consumer : consumers.all()) {
+        Map<ModelQueue, List<ModelMessageCopy>> bySource = delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
+        for (ModelConsumer consumer : consumers.all()) {
             if (consumer.credit > 0) {
                 dispatch.checkNothingIsWithheld(consumer);
                 bySource.getOrDefault(consumer.source, List.of())
@@ -283,10 +283,10 @@ public final class ReferenceModel {
      * Puts the messages that the broker has added to a queue in this step into the order that it has chosen. Those that a browser
      * does not see any more were evicted or replaced, so they came before those that took their place.
      */
-    private void adoptOrder(Function<Address, List<Delivery>> browser) {
-        Map<Source, List<Copy>> byQueue = new LinkedHashMap<>();
+    private void adoptOrder(Function<DestinationAddress, List<ObservedDelivery>> browser) {
+        Map<ModelQueue, List<ModelMessageCopy>> byQueue = new LinkedHashMap<>();
         topology.unordered.stream()
-                .filter(copy -> copy.source.terms == null && copy.state != Copy.State.GONE)
+                .filter(copy -> copy.source.terms == null && copy.state != ModelMessageCopy.State.GONE)
                 .forEach(copy -> byQueue.computeIfAbsent(copy.source, queue -> new ArrayList<>())
                         .add(copy));
         byQueue.forEach((queue, copies) -> {
@@ -296,18 +296,18 @@ public final class ReferenceModel {
         });
     }
 
-    private void adoptOrder(List<Copy> copies, List<Delivery> browsed) {
+    private void adoptOrder(List<ModelMessageCopy> copies, List<ObservedDelivery> browsed) {
         Deque<Long> orders =
                 copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
         // One that may look either way must not take the place of a copy that can look only one way.
-        Map<String, Deque<Copy>> byId = copies.stream()
+        Map<String, Deque<ModelMessageCopy>> byId = copies.stream()
                 .sorted(Comparator.comparing(copy -> copy.arrival.isMarkOptional))
                 .collect(Collectors.groupingBy(copy -> copy.message().id(), Collectors.toCollection(ArrayDeque::new)));
-        Set<Copy> unseen = new LinkedHashSet<>(copies);
-        for (Delivery seen : browsed.stream()
-                .sorted(Comparator.comparingLong(Delivery::tag).reversed())
+        Set<ModelMessageCopy> unseen = new LinkedHashSet<>(copies);
+        for (ObservedDelivery seen : browsed.stream()
+                .sorted(Comparator.comparingLong(ObservedDelivery::tag).reversed())
                 .toList()) {
-            Deque<Copy> candidates = byId.getOrDefault(seen.id(), new ArrayDeque<>());
+            Deque<ModelMessageCopy> candidates = byId.getOrDefault(seen.id(), new ArrayDeque<>());
             candidates.stream().filter(copy -> copy.matches(seen)).findFirst().ifPresent(copy -> {
                 candidates.remove(copy);
                 unseen.remove(copy);
@@ -316,10 +316,10 @@ public final class ReferenceModel {
         }
         // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
         boolean isByLength = topology.policy(copies.get(0).source.address).number("maxBytes") > 0;
-        List<Copy> departed = new ArrayList<>(unseen);
+        List<ModelMessageCopy> departed = new ArrayList<>(unseen);
         departed.sort(Comparator.comparingInt(
                 copy -> isByLength ? copy.message().body().length() : 0));
-        for (Copy copy : departed) {
+        for (ModelMessageCopy copy : departed) {
             copy.order = orders.removeFirst();
             copy.arrival.isOrderUnknown = true;
         }
@@ -335,17 +335,17 @@ public final class ReferenceModel {
     }
 
     /** Compares what the broker lists with the model. */
-    public void checkDestinations(Map<Address, DestinationState> listed) {
-        Set<Address> expected = new LinkedHashSet<>(topology.destinations.keySet());
-        expected.removeIf(Address::isTemporary);
-        Violation.unless(
+    public void checkDestinations(Map<DestinationAddress, DestinationState> listed) {
+        Set<DestinationAddress> expected = new LinkedHashSet<>(topology.destinations.keySet());
+        expected.removeIf(DestinationAddress::isTemporary);
+        ModelViolation.unless(
                 expected.equals(listed.keySet()),
                 "other destinations exist",
                 () -> "expected=" + expected + " got=" + listed.keySet());
-        for (Address address : expected) {
-            DestinationState state = Topology.stateOf(topology.sourcesOf(address), topology.find(address).properties);
+        for (DestinationAddress address : expected) {
+            DestinationState state = TopologyModel.stateOf(topology.sourcesOf(address), topology.find(address).properties);
             DestinationState got = listed.get(address);
-            Violation.unless(
+            ModelViolation.unless(
                     state.equals(got),
                     got.messages() < state.messages() ? "messages are missing" : "destination differs",
                     () -> address + " expected=" + state + " got=" + got + topology.describe(address));

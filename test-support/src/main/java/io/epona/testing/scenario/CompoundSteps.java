@@ -1,45 +1,45 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Message;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.Destination;
-import io.epona.testing.model.Receiver;
-import io.epona.testing.model.Source;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelQueue;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Random sequences of steps about one destination. Independent operations would seldom get that far. */
 final class CompoundSteps {
-    private static final Address ARCHIVE = Address.topic("archive");
+    private static final DestinationAddress ARCHIVE = DestinationAddress.topic("archive");
     private static final int MAX_SOURCES = 30;
     private static final int MAX_ARCHIVED = 100;
 
     private CompoundSteps() {}
 
     /** Topics with different rules share a wildcard subscription. Then its parts may end, in any order. */
-    static void shareSubscription(Run run) {
+    static void shareSubscription(ScenarioRun run) {
         if (run.topology.sources().size() >= MAX_SOURCES) {
             return;
         }
-        Receiver consumer = ConsumerSteps.open(
+        ModelConsumer consumer = ConsumerSteps.open(
                 run,
                 ConsumerSteps.spec(
-                        run, run.pick(run.sessions()), Address.topic("#"), "all" + run.nextId(), ConsumerSpec.NOW));
+                        run, run.pick(run.sessions()), DestinationAddress.topic("#"), "all" + run.nextId(), ConsumerSpec.NOW));
         if (consumer == null) {
             return;
         }
         run.verify();
-        Address topic = run.pick(run.swarm.topics());
+        DestinationAddress topic = run.pick(run.swarm.topics());
         Map<String, String> rules =
                 new PropertyDraw(run.swarm.setup().features(), run.random, List.of()).backlogRules();
         if (!rules.isEmpty()) {
             setProperties(run, topic, rules);
         }
-        for (Address each : run.swarm.topics()) {
+        for (DestinationAddress each : run.swarm.topics()) {
             sendTo(run, each);
         }
         sendTo(run, topic);
@@ -57,23 +57,23 @@ final class CompoundSteps {
     }
 
     /** Comparing lets the broker's timers run. Where the model allows it, the next step comes before they do. */
-    private static void verifyIfNeeded(Run run) {
+    private static void verifyIfNeeded(ScenarioRun run) {
         if (run.hasCrashed() || !run.model.schedules().all().isEmpty()) {
             run.verify();
         }
     }
 
-    private static void setProperties(Run run, Address destination, Map<String, String> changes) {
+    private static void setProperties(ScenarioRun run, DestinationAddress destination, Map<String, String> changes) {
         AdminSteps.setProperties(run, destination, changes);
         run.verify();
     }
 
-    private static void sendTo(Run run, Address destination) {
+    private static void sendTo(ScenarioRun run, DestinationAddress destination) {
         ProducerSteps.sendTo(run, destination);
         run.verify();
     }
 
-    private static void delete(Run run, Address topic) {
+    private static void delete(ScenarioRun run, DestinationAddress topic) {
         if (run.topology.find(topic) != null) {
             AdminSteps.delete(run, topic);
             if (run.topology.isRestricted(topic)) {
@@ -85,14 +85,14 @@ final class CompoundSteps {
     }
 
     /** The consumer has had no credit, so it holds nothing. */
-    private static void close(Run run, Receiver consumer) {
+    private static void close(ScenarioRun run, ModelConsumer consumer) {
         if (ConsumerSteps.openConsumers(run).contains(consumer)) {
             ConsumerSteps.close(run, consumer, List.of());
         }
     }
 
-    private static void end(Run run, Receiver consumer) {
-        Source source = consumer.source();
+    private static void end(ScenarioRun run, ModelConsumer consumer) {
+        ModelQueue source = consumer.source();
         close(run, consumer);
         if (source.isDurable() && run.topology.sources().contains(source)) {
             ConsumerSteps.unsubscribe(run, source);
@@ -101,7 +101,7 @@ final class CompoundSteps {
     }
 
     /** Writes about as much as is retained, so that a backlog or a transaction may lie across the log's start, and reads that. */
-    static void outgrowRetention(Run run) {
+    static void outgrowRetention(ScenarioRun run) {
         boolean isAffordable = run.topology.sources().size() < MAX_SOURCES
                 && (run.topology.find(ARCHIVE) == null
                         || run.model.history().messages(ARCHIVE).size() < MAX_ARCHIVED);
@@ -125,21 +125,21 @@ final class CompoundSteps {
         }
     }
 
-    private static long point(Run run) {
+    private static long point(ScenarioRun run) {
         return run.oneIn(4) ? run.ticksMs.get(run.ticksMs.size() - 1) : ConsumerSpec.START;
     }
 
-    private static void leaveBacklog(Run run) {
-        Receiver consumer = ConsumerSteps.open(run, ConsumerSteps.durable(run, ARCHIVE, "away", ConsumerSpec.NOW));
+    private static void leaveBacklog(ScenarioRun run) {
+        ModelConsumer consumer = ConsumerSteps.open(run, ConsumerSteps.durable(run, ARCHIVE, "away", ConsumerSpec.NOW));
         close(run, consumer);
         sendTo(run, ARCHIVE);
         ProducerSteps.turnLogOver(run);
     }
 
     /** The log is as long as the longest retention of any destination. */
-    private static void limitRetention(Run run, int length) {
+    private static void limitRetention(ScenarioRun run, int length) {
         Map<String, String> changes = new TreeMap<>(Map.of("retentionMs", "0", "retentionBytes", "" + length));
-        for (Destination each : List.copyOf(run.topology.destinations())) {
+        for (ModelDestination each : List.copyOf(run.topology.destinations())) {
             if (each.properties().containsKey("retentionMs")) {
                 setProperties(run, each.address(), changes);
             }
@@ -151,11 +151,11 @@ final class CompoundSteps {
     }
 
     /** Sends about so many bytes, some of them in one long transaction if there can be any. */
-    private static void interleave(Run run, int length) {
+    private static void interleave(ScenarioRun run, int length) {
         SessionId session = ProducerSteps.transactedSession(run);
         for (int sent = 0; sent < length; ) {
             int size = run.random.nextInt(1, 7) * PropertyDraw.BYTE_UNIT;
-            List<Message> messages = List.of(run.messages.filler(ARCHIVE, size));
+            List<ModelMessage> messages = List.of(run.messages.filler(ARCHIVE, size));
             if (session != null && (sent == 0 || run.oneIn(4))) {
                 ProducerSteps.sendInTransaction(run, session, messages);
             } else {

@@ -1,15 +1,15 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Result;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.Copy;
-import io.epona.testing.model.Destination;
-import io.epona.testing.model.Receiver;
-import io.epona.testing.model.Source;
+import io.epona.testing.model.ModelMessageCopy;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelQueue;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,35 +23,35 @@ final class ConsumerSteps {
 
     private ConsumerSteps() {}
 
-    static List<Receiver> openConsumers(Run run) {
+    static List<ModelConsumer> openConsumers(ScenarioRun run) {
         return run.model.consumers().all().stream()
                 .filter(consumer -> !consumer.isClosed())
                 .toList();
     }
 
-    static void open(Run run) {
+    static void open(ScenarioRun run) {
         if (openConsumers(run).size() < MAX_CONSUMERS) {
             open(run, draw(run));
         }
     }
 
-    private static ConsumerSpec draw(Run run) {
+    private static ConsumerSpec draw(ScenarioRun run) {
         SessionId session = run.pick(run.sessions());
-        Source durable = durableSubscription(run, source -> true);
+        ModelQueue durable = durableSubscription(run, source -> true);
         if (durable != null && run.oneIn(3)) {
             return rejoin(run, durable, session);
         }
-        Destination temporary = run.pick(run.topology.destinations().stream()
+        ModelDestination temporary = run.pick(run.topology.destinations().stream()
                 .filter(each -> each.address().isTemporary() && each.owner() == session.client()));
-        Address destination = temporary != null && run.oneIn(2) ? temporary.address() : run.destination();
+        DestinationAddress destination = temporary != null && run.oneIn(2) ? temporary.address() : run.destination();
         if (destination.isTopic() && !destination.isTemporary() && run.has(Feature.WILDCARDS) && run.oneIn(3)) {
-            destination = Address.topic(run.pick(List.of("prices.*", "prices.#", "#")));
+            destination = DestinationAddress.topic(run.pick(List.of("prices.*", "prices.#", "#")));
         }
         return spec(run, session, destination, "s" + run.random.nextInt(3), ConsumerSpec.NOW);
     }
 
     /** A consumer of any kind that the session's client can have there. */
-    static ConsumerSpec spec(Run run, SessionId session, Address destination, String name, long fromMs) {
+    static ConsumerSpec spec(ScenarioRun run, SessionId session, DestinationAddress destination, String name, long fromMs) {
         boolean hasClientId = !SessionId.clientId(session.client()).isEmpty();
         ConsumerSpec.Kind kind = run.pick(Stream.of(ConsumerSpec.Kind.values())
                 .filter(each -> each == ConsumerSpec.Kind.PLAIN || destination.isTopic() && !destination.isTemporary())
@@ -69,7 +69,7 @@ final class ConsumerSteps {
     }
 
     /** Null if there is none. Those of a fan-out count as one. */
-    static Source durableSubscription(Run run, Predicate<Source> isWanted) {
+    static ModelQueue durableSubscription(ScenarioRun run, Predicate<ModelQueue> isWanted) {
         boolean mayBeOfFanOut = run.oneIn(4);
         return run.pick(run.topology.sources().stream()
                 .filter(source -> source.terms() != null && source.isDurable())
@@ -79,14 +79,14 @@ final class ConsumerSteps {
     }
 
     /** Another consumer of a queue or durable subscription, in the session or, if the client id differs, one like it. */
-    static ConsumerSpec rejoin(Run run, Source source, SessionId session) {
+    static ConsumerSpec rejoin(ScenarioRun run, ModelQueue source, SessionId session) {
         ConsumerSpec terms = source.terms();
         if (terms == null) {
             return new ConsumerSpec(
                     run.nextId(),
                     session,
                     source.address(),
-                    Selector.ALL,
+                    ModelSelector.ALL,
                     ConsumerSpec.Kind.PLAIN,
                     "",
                     false,
@@ -108,15 +108,15 @@ final class ConsumerSteps {
     }
 
     /** A consumer of all messages, with a durable subscription of its own. */
-    static ConsumerSpec durable(Run run, Address topic, String prefix, long fromMs) {
+    static ConsumerSpec durable(ScenarioRun run, DestinationAddress topic, String prefix, long fromMs) {
         int id = run.nextId();
         SessionId session = new SessionId(0, SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         return new ConsumerSpec(
-                id, session, topic, Selector.ALL, ConsumerSpec.Kind.SHARED_DURABLE, prefix + id, false, 0, fromMs);
+                id, session, topic, ModelSelector.ALL, ConsumerSpec.Kind.SHARED_DURABLE, prefix + id, false, 0, fromMs);
     }
 
     /** Null if it is not opened. */
-    static Receiver open(Run run, ConsumerSpec spec) {
+    static ModelConsumer open(ScenarioRun run, ConsumerSpec spec) {
         if (run.model.consumers().createsTopicInVain(spec)) {
             return null;
         }
@@ -127,8 +127,8 @@ final class ConsumerSteps {
     }
 
     /** Creates many durable subscriptions of one topic, once, and has compaction deal with messages that they share. */
-    static void fanOut(Run run) {
-        Address topic = run.swarm.topics().get(0);
+    static void fanOut(ScenarioRun run) {
+        DestinationAddress topic = run.swarm.topics().get(0);
         // Each subscription may dead-letter a copy of its own, and the simulated disk is in the heap.
         boolean isBulky = run.has(Feature.BYTE_LIMITS) || run.has(Feature.LARGE_BODIES);
         int count = isBulky ? FAN_OUTS.get(0) : run.pick(FAN_OUTS);
@@ -150,34 +150,34 @@ final class ConsumerSteps {
         }
     }
 
-    static void close(Run run) {
-        Receiver consumer = run.pick(openConsumers(run));
+    static void close(ScenarioRun run) {
+        ModelConsumer consumer = run.pick(openConsumers(run));
         if (consumer != null) {
             close(run, consumer, seen(run, consumer));
         }
     }
 
-    static void close(Run run, Receiver consumer, List<Copy> seen) {
+    static void close(ScenarioRun run, ModelConsumer consumer, List<ModelMessageCopy> seen) {
         run.note("close consumer " + consumer.id() + ", which has seen " + seen.size());
-        run.clients.close(consumer.id(), Run.deliveries(seen));
+        run.clients.close(consumer.id(), ScenarioRun.deliveries(seen));
         run.model.consumers().close(consumer, seen);
     }
 
     /** The messages that the application has seen: all that a consumer holds or, with prefetch, the first ones. */
-    static List<Copy> seen(Run run, Receiver consumer) {
-        List<Copy> held = consumer.held();
+    static List<ModelMessageCopy> seen(ScenarioRun run, ModelConsumer consumer) {
+        List<ModelMessageCopy> held = consumer.held();
         boolean isAll = consumer.isClosed() || !run.has(Feature.PREFETCH) || run.oneIn(2);
         return isAll ? held : held.subList(0, run.random.nextInt(held.size() + 1));
     }
 
-    static void receive(Run run) {
-        Receiver consumer = run.pick(openConsumers(run));
+    static void receive(ScenarioRun run) {
+        ModelConsumer consumer = run.pick(openConsumers(run));
         if (consumer != null) {
             receive(run, consumer, run.oneIn(10) ? 300 : run.random.nextInt(1, 5));
         }
     }
 
-    static void receive(Run run, Receiver consumer, int count) {
+    static void receive(ScenarioRun run, ModelConsumer consumer, int count) {
         run.note("consumer " + consumer.id() + " receives up to " + count);
         run.clients.pull(consumer.id(), count);
         consumer.setCredit(consumer.credit() + count);
@@ -185,8 +185,8 @@ final class ConsumerSteps {
         consumer.setCredit(0);
     }
 
-    static void grantCredit(Run run) {
-        Receiver consumer = run.pick(openConsumers(run));
+    static void grantCredit(ScenarioRun run) {
+        ModelConsumer consumer = run.pick(openConsumers(run));
         int credit = run.oneIn(4) ? 1_000 : run.random.nextInt(1, 6);
         if (consumer != null) {
             run.note("consumer " + consumer.id() + " gets credit for " + credit);
@@ -195,8 +195,8 @@ final class ConsumerSteps {
         }
     }
 
-    static void giveBack(Run run) {
-        Copy copy = run.pick(openConsumers(run).stream().flatMap(consumer -> consumer.held().stream()));
+    static void giveBack(ScenarioRun run) {
+        ModelMessageCopy copy = run.pick(openConsumers(run).stream().flatMap(consumer -> consumer.held().stream()));
         if (copy == null) {
             return;
         }
@@ -208,13 +208,13 @@ final class ConsumerSteps {
     }
 
     /** A connection consumer gets one message of a group at a time, which the others here do not; so no group is loaded. */
-    static void load(Run run) {
-        Receiver consumer =
+    static void load(ScenarioRun run) {
+        ModelConsumer consumer =
                 run.pick(openConsumers(run).stream().filter(each -> !each.held().isEmpty()));
         if (consumer == null || run.has(Feature.EXCLUSIVE_CONSUMERS)) {
             return;
         }
-        List<Copy> copies = consumer.held().stream()
+        List<ModelMessageCopy> copies = consumer.held().stream()
                 .filter(copy -> copy.message().labels().group() == null)
                 .limit(run.random.nextInt(1, 4))
                 .toList();
@@ -222,34 +222,34 @@ final class ConsumerSteps {
                 .filter(each -> each.client() == consumer.session().client()));
         if (!copies.isEmpty()) {
             int id = run.nextId();
-            run.note("load " + Run.deliveries(copies) + " into consumer " + id + " of " + session);
-            run.model.consumers().load(copies, run.clients.load(Run.deliveries(copies), session, id), session);
+            run.note("load " + ScenarioRun.deliveries(copies) + " into consumer " + id + " of " + session);
+            run.model.consumers().load(copies, run.clients.load(ScenarioRun.deliveries(copies), session, id), session);
         }
     }
 
-    static void browse(Run run) {
-        Address queue = run.existing(address -> !address.isTopic());
-        Selector selector = run.selector();
+    static void browse(ScenarioRun run) {
+        DestinationAddress queue = run.existing(address -> !address.isTopic());
+        ModelSelector selector = run.selector();
         if (queue != null) {
             run.note("browse " + queue + " " + selector);
             run.model.sweeps().checkBrowsed(queue, selector, run.clients.browse(queue, selector));
         }
     }
 
-    static void unsubscribe(Run run) {
-        Source subscription = durableSubscription(run, source -> true);
+    static void unsubscribe(ScenarioRun run) {
+        ModelQueue subscription = durableSubscription(run, source -> true);
         if (subscription != null) {
             unsubscribe(run, subscription);
         }
     }
 
-    static void unsubscribe(Run run, Source subscription) {
+    static void unsubscribe(ScenarioRun run, ModelQueue subscription) {
         ConsumerSpec terms = subscription.terms();
         run.note("unsubscribe " + subscription);
-        Supplier<Result> call = () -> run.clients.unsubscribe(terms.session().client(), terms.subscription());
+        Supplier<DriverResponse> call = () -> run.clients.unsubscribe(terms.session().client(), terms.subscription());
         if (subscription.isIdle()) {
-            Result result = run.crashable(false, call);
-            run.expect(true, run.hasCrashed() ? Result.ACCEPTED : result);
+            DriverResponse result = run.crashable(false, call);
+            run.expect(true, run.hasCrashed() ? DriverResponse.ACCEPTED : result);
             run.topology.remove(subscription);
         } else {
             run.expect(false, call.get());

@@ -1,11 +1,11 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Restart;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.Copy;
+import io.epona.testing.model.ModelMessageCopy;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,17 +17,17 @@ final class FaultSteps {
 
     private FaultSteps() {}
 
-    static void setClock(Run run, long nowMs) {
+    static void setClock(ScenarioRun run, long nowMs) {
         run.note("set the clock to " + nowMs);
         run.faults.setClock(nowMs);
     }
 
     /** A minute at most, so that a schedule is due once. */
-    static void passTime(Run run) {
+    static void passTime(ScenarioRun run) {
         passTime(run, run.pick(List.of(1, 1, 2, 3, 7, 30, 60)));
     }
 
-    static void passTime(Run run, int seconds) {
+    static void passTime(ScenarioRun run, int seconds) {
         long nowMs = (run.faults.nowMs() / 1_000 + seconds) * 1_000;
         run.ticksMs.add(nowMs);
         run.crashable(false, () -> {
@@ -38,29 +38,29 @@ final class FaultSteps {
     }
 
     /** The clock is wrong for a while, perhaps through a restart. Nothing may happen twice, or be lost, because of that. */
-    static void setClockBack(Run run) {
+    static void setClockBack(ScenarioRun run) {
         long nowMs = run.faults.nowMs();
         setClock(run, nowMs - run.pick(List.of(1_000L, 90_000L, 86_400_000L)));
         // A broker that starts with this clock would have messages wait again that were due.
         boolean isRestarted = run.has(Feature.RESTARTS) && run.oneIn(2) && run.mayDrift() && !run.model.hasDueTimes();
         if (isRestarted) {
             run.note("restart");
-            run.faults.restart(Restart.KILL, Set.of());
+            run.faults.restart(RestartKind.KILL, Set.of());
             run.onRestart(Set.of());
         }
         setClock(run, nowMs + (isRestarted ? 30 : 0));
     }
 
-    static void restart(Run run) {
+    static void restart(ScenarioRun run) {
         Set<Integer> lost = new TreeSet<>();
         // A real broker would wait for them for the whole grace period.
         if (run.has(Feature.CLIENT_FAILURES) && run.has(Feature.VIRTUAL_TIME)) {
             IntStream.range(0, SessionId.CLIENTS).filter(client -> run.oneIn(4)).forEach(lost::add);
         }
-        restart(run, run.pick(List.of(Restart.values())), lost);
+        restart(run, run.pick(List.of(RestartKind.values())), lost);
     }
 
-    static void restart(Run run, Restart how, Set<Integer> lostClients) {
+    static void restart(ScenarioRun run, RestartKind how, Set<Integer> lostClients) {
         if (run.mayDrift()) {
             run.note("restart " + how + (lostClients.isEmpty() ? "" : " without clients " + lostClients));
             run.faults.restart(how, lostClients);
@@ -68,14 +68,14 @@ final class FaultSteps {
         }
     }
 
-    static void dropSocket(Run run) {
+    static void dropSocket(ScenarioRun run) {
         int client = run.random.nextInt(SessionId.CLIENTS);
         run.note("drop the socket of client " + client);
         run.faults.dropSocket(client);
         run.model.resume(client);
     }
 
-    static void loseClient(Run run) {
+    static void loseClient(ScenarioRun run) {
         int client = run.random.nextInt(SessionId.CLIENTS);
         run.note("lose client " + client);
         run.faults.loseClient(client);
@@ -83,7 +83,7 @@ final class FaultSteps {
     }
 
     /** While the disk is full, sends may be rejected, and consumers go on. */
-    static void fillDisk(Run run) {
+    static void fillDisk(ScenarioRun run) {
         run.note("fill the disk");
         run.model.history().forgetRetention();
         if (run.faults.setDiskFull(true)) {
@@ -99,7 +99,7 @@ final class FaultSteps {
         run.model.history().forgetRetention();
     }
 
-    private static void stepOnFullDisk(Run run) {
+    private static void stepOnFullDisk(ScenarioRun run) {
         switch (run.random.nextInt(7)) {
             case 0, 1 -> sendOnFullDisk(run);
             case 2, 3 -> ConsumerSteps.receive(run);
@@ -109,18 +109,18 @@ final class FaultSteps {
     }
 
     /** A transaction that is sent again to a full disk would fail. */
-    private static void restartOnFullDisk(Run run) {
+    private static void restartOnFullDisk(ScenarioRun run) {
         if (run.sessions().stream()
                 .allMatch(each -> run.model.transactions().pending(each).isEmpty())) {
-            restart(run, Restart.KILL, Set.of());
+            restart(run, RestartKind.KILL, Set.of());
         }
     }
 
-    private static void sendOnFullDisk(Run run) {
-        Address queue = run.existing(address -> !address.isTopic() && !run.topology.isClosed(address));
+    private static void sendOnFullDisk(ScenarioRun run) {
+        DestinationAddress queue = run.existing(address -> !address.isTopic() && !run.topology.isClosed(address));
         if (queue != null) {
             SessionId session = ProducerSteps.plainSession(run);
-            Message message =
+            ModelMessage message =
                     run.messages.next(run.random, queue, 1, run.faults.nowMs()).asPersistent();
             run.note("send " + session + " " + message);
             if (run.clients.send(session, List.of(message)).get(0).isAccepted()) {
@@ -129,13 +129,13 @@ final class FaultSteps {
         }
     }
 
-    private static void acknowledge(Run run) {
+    private static void acknowledge(ScenarioRun run) {
         SessionId session = SettlementSteps.busySession(
                 run, each -> run.model.transactions().pending(each).isEmpty());
         if (session != null) {
-            List<Copy> consumed = SettlementSteps.seen(run, session);
-            run.note("commit " + session + " " + Run.shortened(Run.deliveries(consumed)));
-            run.expect(true, run.clients.commit(session, Run.deliveries(consumed)));
+            List<ModelMessageCopy> consumed = SettlementSteps.seen(run, session);
+            run.note("commit " + session + " " + ScenarioRun.shortened(ScenarioRun.deliveries(consumed)));
+            run.expect(true, run.clients.commit(session, ScenarioRun.deliveries(consumed)));
             run.model.commit(session, consumed);
         }
     }

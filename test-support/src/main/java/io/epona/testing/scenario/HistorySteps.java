@@ -1,15 +1,15 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.History;
-import io.epona.testing.model.Source;
-import io.epona.testing.model.Topology;
-import io.epona.testing.model.Violation;
+import io.epona.testing.model.HistoryModel;
+import io.epona.testing.model.ModelQueue;
+import io.epona.testing.model.TopologyModel;
+import io.epona.testing.model.ModelViolation;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,8 +23,8 @@ final class HistorySteps {
 
     private HistorySteps() {}
 
-    private static boolean isReadable(Run run, Address source, long fromMs) {
-        History history = run.model.history();
+    private static boolean isReadable(ScenarioRun run, DestinationAddress source, long fromMs) {
+        HistoryModel history = run.model.history();
         return !source.isPattern()
                 && history.wasLogged(source, fromMs)
                 && history.isOrderKnown(source, fromMs)
@@ -33,63 +33,63 @@ final class HistorySteps {
     }
 
     /** Whether the request took effect; it must have, if all of the history is retained. */
-    private static boolean isDone(Run run, Address source, long fromMs, Result result) {
+    private static boolean isDone(ScenarioRun run, DestinationAddress source, long fromMs, DriverResponse result) {
         boolean mayBeGap = !run.model.history().isRetained(source, fromMs);
         run.expect(result.isAccepted() || !mayBeGap, result);
         return result.isAccepted();
     }
 
-    static void replay(Run run) {
+    static void replay(ScenarioRun run) {
         long fromMs = run.pick(run.ticksMs);
-        Address source = run.existing(address -> isReadable(run, address, fromMs));
+        DestinationAddress source = run.existing(address -> isReadable(run, address, fromMs));
         // A replay is done in parts, between which limits and last values take effect.
-        Address target = run.existing(address ->
+        DestinationAddress target = run.existing(address ->
                 !address.isTopic() && (!run.topology.isRestricted(address) || source != null && isShort(run, source)));
         if (source == null || target == null) {
             return;
         }
         Long laterMs = run.pick(run.ticksMs.stream().filter(tickMs -> tickMs > fromMs));
         long toMs = laterMs == null || run.oneIn(2) ? 0 : laterMs;
-        Selector selector = run.selector();
+        ModelSelector selector = run.selector();
         run.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
-        Supplier<Result> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
-        Result result = run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
+        Supplier<DriverResponse> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
+        DriverResponse result = run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
         if (isDone(run, source, fromMs, result)) {
             run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), result);
         }
     }
 
-    private static boolean isShort(Run run, Address source) {
+    private static boolean isShort(ScenarioRun run, DestinationAddress source) {
         return run.model.history().messages(source).size() <= 1;
     }
 
-    private static long point(Run run) {
+    private static long point(ScenarioRun run) {
         return run.oneIn(2) ? ConsumerSpec.START : run.pick(run.ticksMs);
     }
 
     /** How many messages the broker has added to the subscriptions of a topic, beyond those that the model has. */
-    private static long added(Run run, Address topic) {
+    private static long added(ScenarioRun run, DestinationAddress topic) {
         return run.admin.destinations().get(topic).messages()
-                - Topology.stateOf(run.topology.sourcesOf(topic), Map.of()).messages();
+                - TopologyModel.stateOf(run.topology.sourcesOf(topic), Map.of()).messages();
     }
 
     /** Limits and last values would remove messages before {@link #added} has counted them. */
-    private static boolean isCountable(Run run, Address topic) {
+    private static boolean isCountable(ScenarioRun run, DestinationAddress topic) {
         return !run.topology.isRestricted(topic);
     }
 
-    private static void catchUp(Run run, Source subscription, long fromMs) {
+    private static void catchUp(ScenarioRun run, ModelQueue subscription, long fromMs) {
         boolean isExact =
                 fromMs != ConsumerSpec.START || run.model.history().isRetained(subscription.address(), fromMs);
         run.model.history().seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(run, subscription.address()));
     }
 
-    static void seek(Run run) {
+    static void seek(ScenarioRun run) {
         seek(run, run.oneIn(5) ? ConsumerSpec.NOW : point(run), topic -> true);
     }
 
-    static void seek(Run run, long fromMs, Predicate<Address> isWanted) {
-        Source subscription = ConsumerSteps.durableSubscription(
+    static void seek(ScenarioRun run, long fromMs, Predicate<DestinationAddress> isWanted) {
+        ModelQueue subscription = ConsumerSteps.durableSubscription(
                 run,
                 source -> isWanted.test(source.address())
                         && (fromMs == ConsumerSpec.NOW
@@ -99,7 +99,7 @@ final class HistorySteps {
         }
         ConsumerSpec terms = subscription.terms();
         run.note("seek " + subscription + " fromMs=" + fromMs);
-        Supplier<Result> call =
+        Supplier<DriverResponse> call =
                 () -> run.admin.seek(SessionId.clientId(terms.session().client()), terms.subscription(), fromMs);
         if (!subscription.isIdle()) {
             run.expect(false, call.get());
@@ -109,7 +109,7 @@ final class HistorySteps {
         boolean isRepeatable = fromMs == ConsumerSpec.START
                 && run.model.history().isRetained(subscription.address(), fromMs)
                 && !run.model.hasVolatileState();
-        Result result = isRepeatable ? run.crashable(false, call) : call.get();
+        DriverResponse result = isRepeatable ? run.crashable(false, call) : call.get();
         if (fromMs <= ConsumerSpec.START) {
             run.expect(true, result);
         }
@@ -118,32 +118,32 @@ final class HistorySteps {
         }
     }
 
-    static void subscribe(Run run) {
+    static void subscribe(ScenarioRun run) {
         long fromMs = point(run);
-        Address topic = run.existing(address -> canSubscribe(run, address, fromMs));
+        DestinationAddress topic = run.existing(address -> canSubscribe(run, address, fromMs));
         if (topic != null) {
             subscribe(run, ConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs));
         }
     }
 
-    static boolean canSubscribe(Run run, Address address, long fromMs) {
+    static boolean canSubscribe(ScenarioRun run, DestinationAddress address, long fromMs) {
         return address.isTopic() && isReadable(run, address, fromMs) && isCountable(run, address);
     }
 
-    static void subscribe(Run run, ConsumerSpec spec) {
+    static void subscribe(ScenarioRun run, ConsumerSpec spec) {
         run.note("open " + spec);
         if (isDone(run, spec.destination(), spec.fromMs(), run.clients.open(spec))) {
             catchUp(run, run.model.open(spec).source(), spec.fromMs());
         }
     }
 
-    static void search(Run run) {
-        Address destination = run.existing(address -> run.model.history().isRetained(address, 0));
-        Message message =
+    static void search(ScenarioRun run) {
+        DestinationAddress destination = run.existing(address -> run.model.history().isRetained(address, 0));
+        ModelMessage message =
                 destination == null ? null : run.pick(run.model.history().messages(destination));
         if (message != null && message.id().startsWith("m")) {
             run.note("search " + message);
-            Violation.unless(run.admin.isStored(message), "retained message is not found", message::toString);
+            ModelViolation.unless(run.admin.isStored(message), "retained message is not found", message::toString);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.model.Inconclusive;
+import io.epona.testing.model.InconclusiveRunException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class ModelCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(ModelCheck.class);
 
-    private final Function<BrokerSetup, Driver> drivers;
+    private final Function<BrokerSetup, BrokerDriver> drivers;
     private final Set<Feature> supported;
     private final int operationCount;
     private final int shrinkRuns;
@@ -31,7 +31,7 @@ public final class ModelCheck {
      * @param shrinkRuns how many runs may be spent on shortening one that fails
      */
     public ModelCheck(
-            Function<BrokerSetup, Driver> drivers, Set<Feature> supported, int operationCount, int shrinkRuns) {
+            Function<BrokerSetup, BrokerDriver> drivers, Set<Feature> supported, int operationCount, int shrinkRuns) {
         this.drivers = drivers;
         this.supported = supported;
         this.operationCount = operationCount;
@@ -78,8 +78,8 @@ public final class ModelCheck {
     /** @throws AssertionError if the broker departs from the model */
     public void run(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Swarm swarm = new Swarm(seed, supported, random);
-        List<Operation> operations = Operation.draw(swarm.setup(), random, operationCount);
+        SwarmConfiguration swarm = new SwarmConfiguration(seed, supported, random);
+        List<ScenarioOperation> operations = ScenarioOperation.draw(swarm.setup(), random, operationCount);
         Outcome outcome = run(swarm, operations);
         if (outcome.cause() != null) {
             Outcome shortest = shrink(swarm, operations, outcome);
@@ -93,17 +93,17 @@ public final class ModelCheck {
     /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
     public List<String> trace(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Swarm swarm = new Swarm(seed, supported, random);
-        List<Operation> operations = Operation.draw(swarm.setup(), random, operationCount);
+        SwarmConfiguration swarm = new SwarmConfiguration(seed, supported, random);
+        List<ScenarioOperation> operations = ScenarioOperation.draw(swarm.setup(), random, operationCount);
         return run(swarm, operations).trace();
     }
 
-    private Outcome run(Swarm swarm, List<Operation> operations) {
+    private Outcome run(SwarmConfiguration swarm, List<ScenarioOperation> operations) {
         List<String> trace = new ArrayList<>();
         int doneCount = 0;
-        try (Driver driver = drivers.apply(swarm.setup())) {
-            Run run = new Run(swarm, driver, trace);
-            for (Operation operation : operations) {
+        try (BrokerDriver driver = drivers.apply(swarm.setup())) {
+            ScenarioRun run = new ScenarioRun(swarm, driver, trace);
+            for (ScenarioOperation operation : operations) {
                 doneCount++;
                 run.begin(operation.seed());
                 int lines = trace.size();
@@ -113,9 +113,9 @@ public final class ModelCheck {
                 }
             }
             run.begin(swarm.setup().seed());
-            Drain.run(run);
+            FinalDrainCheck.run(run);
             return new Outcome(trace, doneCount, null);
-        } catch (Inconclusive e) {
+        } catch (InconclusiveRunException e) {
             inconclusiveCount++;
             return new Outcome(trace, doneCount, e.getSuppressed().length == 0 ? null : e.getSuppressed()[0]);
         } catch (RuntimeException | AssertionError e) {
@@ -124,16 +124,16 @@ public final class ModelCheck {
     }
 
     /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
-    private Outcome shrink(Swarm swarm, List<Operation> all, Outcome failure) {
+    private Outcome shrink(SwarmConfiguration swarm, List<ScenarioOperation> all, Outcome failure) {
         Outcome shortest = failure;
-        List<Operation> operations = all.subList(0, failure.doneCount());
+        List<ScenarioOperation> operations = all.subList(0, failure.doneCount());
         int runsLeft = shrinkRuns;
         for (int length = operations.size() / 2; length > 0 && runsLeft > 0; ) {
             int before = operations.size();
             for (int end = operations.size();
                     end > 0 && runsLeft-- > 0;
                     end = Math.min(end - length, operations.size())) {
-                List<Operation> shorter = new ArrayList<>(operations);
+                List<ScenarioOperation> shorter = new ArrayList<>(operations);
                 shorter.subList(Math.max(0, end - length), end).clear();
                 Outcome outcome = run(swarm, shorter);
                 if (outcome.kind().equals(failure.kind())) {

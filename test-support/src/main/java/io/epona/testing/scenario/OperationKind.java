@@ -50,10 +50,10 @@ enum OperationKind {
     FILL_DISK(1, FaultSteps::fillDisk, Feature.FULL_DISK);
 
     private final int weight;
-    private final Consumer<Run> step;
+    private final Consumer<ScenarioRun> step;
     private final List<Feature> needs;
 
-    OperationKind(int weight, Consumer<Run> step, Feature... needs) {
+    OperationKind(int weight, Consumer<ScenarioRun> step, Feature... needs) {
         this.weight = weight;
         this.step = step;
         this.needs = List.of(needs);
@@ -64,7 +64,7 @@ enum OperationKind {
         return features.containsAll(needs) ? weight : 0;
     }
 
-    void apply(Run run) {
+    void apply(ScenarioRun run) {
         step.accept(run);
     }
 }

@@ -1,12 +1,12 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Address;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.Destination;
-import io.epona.testing.model.Receiver;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /** Scenario steps of producers. */
 final class ProducerSteps {
     /** Takes the traffic that makes the journal move on. */
-    static final Address CHURN_QUEUE = Address.queue("churn");
+    static final DestinationAddress CHURN_QUEUE = DestinationAddress.queue("churn");
 
     /** Properties with which a destination accepts everything, whatever the configuration says. */
     static final Map<String, String> UNLIMITED = Map.of("maxMessages", "0", "maxBytes", "0", "maxAgeMs", "0");
@@ -29,17 +29,17 @@ final class ProducerSteps {
 
     private ProducerSteps() {}
 
-    private static Address target(Run run) {
-        Destination temporary = run.pick(run.topology.destinations().stream()
+    private static DestinationAddress target(ScenarioRun run) {
+        ModelDestination temporary = run.pick(run.topology.destinations().stream()
                 .filter(each -> each.address().isTemporary()));
         return temporary != null && run.oneIn(4) ? temporary.address() : run.destination();
     }
 
-    private static List<Message> draw(Run run, Address destination, int count) {
+    private static List<ModelMessage> draw(ScenarioRun run, DestinationAddress destination, int count) {
         int fanOut = run.topology.sourcesOf(destination).size();
-        List<Message> messages = new ArrayList<>();
+        List<ModelMessage> messages = new ArrayList<>();
         while (messages.size() < count && run.messages.hasRoomFor(fanOut)) {
-            Message message = run.messages.next(run.random, destination, fanOut, run.faults.nowMs());
+            ModelMessage message = run.messages.next(run.random, destination, fanOut, run.faults.nowMs());
             // The producer is not notified when a non-persistent message is rejected.
             boolean isCertain = run.topology.isUsable(destination) && !run.topology.mayReject(destination);
             messages.add(isCertain ? message : message.asPersistent());
@@ -47,15 +47,15 @@ final class ProducerSteps {
         return messages;
     }
 
-    static SessionId plainSession(Run run) {
+    static SessionId plainSession(ScenarioRun run) {
         return new SessionId(run.random.nextInt(SessionId.CLIENTS), SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
     }
 
-    static void send(Run run) {
+    static void send(ScenarioRun run) {
         sendTo(run, target(run));
     }
 
-    static void sendTo(Run run, Address destination) {
+    static void sendTo(ScenarioRun run, DestinationAddress destination) {
         // Whether a value is replaced before or after the next one arrives is up to the broker.
         boolean isSingle = run.oneIn(2) || run.topology.hasLastValueKey(destination);
         int count = isSingle ? 1 : run.random.nextInt(2, run.oneIn(40) ? 700 : 8);
@@ -65,13 +65,13 @@ final class ProducerSteps {
                 draw(run, destination, run.topology.isRestricted(destination) ? Math.min(count, 8) : count));
     }
 
-    static void send(Run run, SessionId session, List<Message> messages) {
-        run.note("send " + session + " " + Run.shortened(messages));
-        Supplier<List<Result>> call = () -> run.clients.send(session, messages);
+    static void send(ScenarioRun run, SessionId session, List<ModelMessage> messages) {
+        run.note("send " + session + " " + ScenarioRun.shortened(messages));
+        Supplier<List<DriverResponse>> call = () -> run.clients.send(session, messages);
         // A destination that a non-persistent message creates may be lost with it.
         boolean isRepeatable =
                 !isVolatile(messages) || run.topology.find(messages.get(0).destination()) != null;
-        List<Result> results = isRepeatable ? run.crashable(isVolatile(messages), call) : call.get();
+        List<DriverResponse> results = isRepeatable ? run.crashable(isVolatile(messages), call) : call.get();
         for (int i = 0; i < messages.size(); i++) {
             run.expect(run.model.accepts(messages.get(i)), results.get(i));
             if (results.get(i).isAccepted()) {
@@ -80,13 +80,13 @@ final class ProducerSteps {
         }
     }
 
-    static boolean isVolatile(List<Message> messages) {
-        return messages.stream().anyMatch(Message::isVolatile);
+    static boolean isVolatile(List<ModelMessage> messages) {
+        return messages.stream().anyMatch(ModelMessage::isVolatile);
     }
 
     /** A send waits at a paused or full destination, until an administrator lifts the restriction. */
-    static void sendBlocked(Run run) {
-        Address destination = run.existing(address -> !address.isPattern() && run.topology.isBlocking(address));
+    static void sendBlocked(ScenarioRun run) {
+        DestinationAddress destination = run.existing(address -> !address.isPattern() && run.topology.isBlocking(address));
         if (destination == null
                 || !run.model.schedules().all().isEmpty()
                 || run.topology.hasLastValueKey(destination)) {
@@ -95,10 +95,10 @@ final class ProducerSteps {
         SessionId session = plainSession(run);
         Map<String, String> changes = new TreeMap<>(UNLIMITED);
         changes.put("paused", null);
-        for (Message message : draw(run, destination, 1)) {
+        for (ModelMessage message : draw(run, destination, 1)) {
             run.note("send " + session + " " + message + ", which waits for " + changes);
             Runnable makeRoom = () -> run.expect(true, run.admin.setProperties(destination, changes));
-            Result result = run.clients.sendBlocked(session, message, makeRoom);
+            DriverResponse result = run.clients.sendBlocked(session, message, makeRoom);
             run.topology.setProperties(destination, changes);
             if (result.isAccepted() || !result.error().startsWith(RESOURCES_EXHAUSTED)) {
                 run.expect(true, result);
@@ -108,28 +108,28 @@ final class ProducerSteps {
     }
 
     /** Null if the seed has no transactions. */
-    static SessionId transactedSession(Run run) {
+    static SessionId transactedSession(ScenarioRun run) {
         return run.pick(run.sessions().stream().filter(each -> each.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
     }
 
-    static void sendInTransaction(Run run) {
+    static void sendInTransaction(ScenarioRun run) {
         SessionId session = transactedSession(run);
         if (session != null) {
-            List<Message> messages = draw(run, target(run), run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
+            List<ModelMessage> messages = draw(run, target(run), run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
             // Whether a value that has expired by the commit still replaces its predecessor is up to the broker.
             messages.replaceAll(each -> each.labels().key() == null ? each : each.movedTo(each.destination(), 0));
             sendInTransaction(run, session, messages);
         }
     }
 
-    static void sendInTransaction(Run run, SessionId session, List<Message> messages) {
-        run.note("send " + session + " " + Run.shortened(messages));
+    static void sendInTransaction(ScenarioRun run, SessionId session, List<ModelMessage> messages) {
+        run.note("send " + session + " " + ScenarioRun.shortened(messages));
         run.clients.sendInTransaction(session, messages);
         messages.forEach(message -> run.model.transactions().send(session, message));
     }
 
     /** Churns so much that compaction gets to what is in the log now, unless that is retained or very long. */
-    static void turnLogOver(Run run) {
+    static void turnLogOver(ScenarioRun run) {
         for (int i = 0; i < TURNOVER_ROUNDS; i++) {
             churn(run);
             run.verify();
@@ -137,35 +137,35 @@ final class ProducerSteps {
     }
 
     /** Passes some segments' worth of messages through a queue of their own. */
-    static void churn(Run run) {
+    static void churn(ScenarioRun run) {
         if (run.topology.find(CHURN_QUEUE) == null) {
             run.expect(true, run.admin.setProperties(CHURN_QUEUE, UNLIMITED));
             run.topology.setProperties(CHURN_QUEUE, UNLIMITED);
         }
-        List<Message> fillers = IntStream.range(0, run.random.nextInt(2, 16))
+        List<ModelMessage> fillers = IntStream.range(0, run.random.nextInt(2, 16))
                 .mapToObj(i -> run.messages.filler(CHURN_QUEUE, run.random.nextInt(10_000, 50_000)))
                 .toList();
         send(run, plainSession(run), fillers);
         run.verify();
-        AdminSteps.purge(run, CHURN_QUEUE, Selector.ALL, Integer.MAX_VALUE);
+        AdminSteps.purge(run, CHURN_QUEUE, ModelSelector.ALL, Integer.MAX_VALUE);
     }
 
-    static void createTemporary(Run run) {
+    static void createTemporary(ScenarioRun run) {
         int client = run.random.nextInt(SessionId.CLIENTS);
-        Address address = new Address(Address.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
+        DestinationAddress address = new DestinationAddress(DestinationAddress.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
         run.note("create " + address + " for client " + client);
         run.clients.createTemporary(client, address);
         run.model.createTemporary(client, address);
     }
 
-    static void deleteTemporary(Run run) {
-        Destination temporary = run.pick(run.topology.destinations().stream()
+    static void deleteTemporary(ScenarioRun run) {
+        ModelDestination temporary = run.pick(run.topology.destinations().stream()
                 .filter(each -> each.address().isTemporary()));
         if (temporary == null) {
             return;
         }
-        Address address = temporary.address();
-        boolean isUnused = run.model.consumersOf(address).stream().allMatch(Receiver::isClosed);
+        DestinationAddress address = temporary.address();
+        boolean isUnused = run.model.consumersOf(address).stream().allMatch(ModelConsumer::isClosed);
         run.note("delete " + address);
         run.expect(isUnused, run.clients.deleteTemporary(temporary.owner(), address));
         if (isUnused) {

@@ -1,9 +1,9 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Labels;
-import io.epona.testing.model.Topology;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.model.TopologyModel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -31,10 +31,10 @@ final class PropertyDraw {
 
     private final Set<Feature> features;
     private final SplittableRandom random;
-    private final List<Address> queues;
+    private final List<DestinationAddress> queues;
 
     /** @param queues that may be named as dead-letter or expiry queues */
-    PropertyDraw(Set<Feature> features, SplittableRandom random, List<Address> queues) {
+    PropertyDraw(Set<Feature> features, SplittableRandom random, List<DestinationAddress> queues) {
         this.features = features;
         this.random = random;
         this.queues = queues;
@@ -57,7 +57,7 @@ final class PropertyDraw {
     Map<String, String> changes() {
         List<Supplier<Map<String, String>>> choices =
                 new ArrayList<>(byFeature().values());
-        choices.add(() -> Map.of("indexedProperties", Labels.COLOR, "trace", oneOf("on", "sampled", "off")));
+        choices.add(() -> Map.of("indexedProperties", ModelMessageProperties.COLOR, "trace", oneOf("on", "sampled", "off")));
         Map<String, String> changes =
                 new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
         if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {
@@ -85,7 +85,7 @@ final class PropertyDraw {
                 Feature.COUNT_LIMITS, () -> limit("maxMessages", random.nextInt(1, 8)),
                 Feature.BYTE_LIMITS, () -> limit("maxBytes", random.nextInt(4) * BYTE_UNIT + BYTE_UNIT / 2),
                 Feature.AGE_LIMITS, () -> limit("maxAgeMs", random.nextInt(8) * 1_000 + 500),
-                Feature.LAST_VALUES, () -> Map.of("lastValueKey", Labels.KEY),
+                Feature.LAST_VALUES, () -> Map.of("lastValueKey", ModelMessageProperties.KEY),
                 Feature.PAUSES, () -> Map.of("paused", oneOf("senders", "receivers", "both"), "pauseReason", "test"),
                 Feature.EXCLUSIVE_CONSUMERS, () -> Map.of("exclusive", "true"),
                 Feature.HISTORY, this::retention));
@@ -126,7 +126,7 @@ final class PropertyDraw {
         return switch (random.nextInt(4)) {
             case 0 -> Map.of("retentionMs", "2500", "retentionBytes", "0");
             case 1 -> Map.of("retentionMs", "0", "retentionBytes", "200000");
-            default -> Map.of("retentionMs", Long.toString(Topology.FOREVER_MS), "retentionBytes", "0");
+            default -> Map.of("retentionMs", Long.toString(TopologyModel.FOREVER_MS), "retentionBytes", "0");
         };
     }
 

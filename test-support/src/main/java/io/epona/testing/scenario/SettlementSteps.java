@@ -1,13 +1,13 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.Decision;
+import io.epona.testing.driver.ModelBranchDecision;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.Copy;
-import io.epona.testing.model.Receiver;
-import io.epona.testing.model.Transactions;
-import io.epona.testing.model.Violation;
+import io.epona.testing.model.ModelMessageCopy;
+import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.TransactionsModel;
+import io.epona.testing.model.ModelViolation;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -21,62 +21,62 @@ final class SettlementSteps {
     private SettlementSteps() {}
 
     /** A session that has something to settle; null if there is none. */
-    static SessionId busySession(Run run, Predicate<SessionId> isWanted) {
+    static SessionId busySession(ScenarioRun run, Predicate<SessionId> isWanted) {
         return run.pick(run.sessions().stream().filter(isWanted).filter(session -> isBusy(run, session)));
     }
 
-    static boolean isBusy(Run run, SessionId session) {
+    static boolean isBusy(ScenarioRun run, SessionId session) {
         return !run.model.transactions().pending(session).isEmpty()
                 || run.model.consumers().of(session).stream()
                         .anyMatch(consumer -> !consumer.held().isEmpty());
     }
 
-    static List<Copy> seen(Run run, SessionId session) {
+    static List<ModelMessageCopy> seen(ScenarioRun run, SessionId session) {
         return run.model.consumers().of(session).stream()
                 .flatMap(consumer -> ConsumerSteps.seen(run, consumer).stream())
                 .toList();
     }
 
     /** Whether the transaction can take effect. */
-    private static boolean willSucceed(Run run, SessionId session, List<Copy> consumed) {
-        Transactions transactions = run.model.transactions();
+    private static boolean willSucceed(ScenarioRun run, SessionId session, List<ModelMessageCopy> consumed) {
+        TransactionsModel transactions = run.model.transactions();
         return !transactions.isDoomed(session) && !transactions.isBlocked(session, consumed);
     }
 
-    static void commit(Run run) {
+    static void commit(ScenarioRun run) {
         SessionId session = busySession(run, each -> true);
         if (session != null) {
             commit(run, session);
         }
     }
 
-    static void commit(Run run, SessionId session) {
-        List<Copy> consumed = seen(run, session).stream()
+    static void commit(ScenarioRun run, SessionId session) {
+        List<ModelMessageCopy> consumed = seen(run, session).stream()
                 .filter(copy -> session.mode() != SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE || !run.oneIn(4))
                 .toList();
-        run.note("commit " + session + " " + Run.shortened(Run.deliveries(consumed)));
-        if (end(run, session, consumed, () -> run.clients.commit(session, Run.deliveries(consumed)))) {
+        run.note("commit " + session + " " + ScenarioRun.shortened(ScenarioRun.deliveries(consumed)));
+        if (end(run, session, consumed, () -> run.clients.commit(session, ScenarioRun.deliveries(consumed)))) {
             run.model.commit(session, consumed);
         }
     }
 
-    static void prepare(Run run) {
+    static void prepare(ScenarioRun run) {
         SessionId session = busySession(run, each -> each.mode() == SessionId.Mode.XA);
-        List<Copy> consumed = session == null ? List.of() : seen(run, session);
+        List<ModelMessageCopy> consumed = session == null ? List.of() : seen(run, session);
         if (session == null
                 || consumed.isEmpty()
                         && run.model.transactions().pending(session).isEmpty()) {
             return;
         }
         String branch = run.clients.branch(session);
-        run.note("prepare " + branch + " of " + session + " " + Run.shortened(Run.deliveries(consumed)));
-        if (end(run, session, consumed, () -> run.clients.prepare(session, Run.deliveries(consumed)))) {
+        run.note("prepare " + branch + " of " + session + " " + ScenarioRun.shortened(ScenarioRun.deliveries(consumed)));
+        if (end(run, session, consumed, () -> run.clients.prepare(session, ScenarioRun.deliveries(consumed)))) {
             run.model.prepare(branch, session, consumed);
         }
     }
 
     /** Commits or prepares; whether that has succeeded. If not, the driver has rolled back. */
-    private static boolean end(Run run, SessionId session, List<Copy> consumed, Supplier<Result> call) {
+    private static boolean end(ScenarioRun run, SessionId session, List<ModelMessageCopy> consumed, Supplier<DriverResponse> call) {
         if (willSucceed(run, session, consumed)) {
             // A branch that has consumed nothing but volatile messages is empty after a crash.
             boolean isRepeatable = session.mode() != SessionId.Mode.XA || !run.model.hasVolatileState();
@@ -87,7 +87,7 @@ final class SettlementSteps {
         }
         if (session.mode() == SessionId.Mode.XA && !run.has(Feature.VIRTUAL_TIME)) {
             // It would wait 20 seconds for room.
-            run.clients.rollBack(session, Run.deliveries(consumed));
+            run.clients.rollBack(session, ScenarioRun.deliveries(consumed));
         } else {
             run.expect(false, call.get());
         }
@@ -95,23 +95,23 @@ final class SettlementSteps {
         return false;
     }
 
-    static void rollBack(Run run) {
+    static void rollBack(ScenarioRun run) {
         SessionId session = busySession(run, each -> true);
         if (session != null) {
             rollBack(run, session, seen(run, session));
         }
     }
 
-    private static void rollBack(Run run, SessionId session, List<Copy> seen) {
-        run.note("roll back " + session + " " + Run.shortened(Run.deliveries(seen)));
-        run.clients.rollBack(session, Run.deliveries(seen));
+    private static void rollBack(ScenarioRun run, SessionId session, List<ModelMessageCopy> seen) {
+        run.note("roll back " + session + " " + ScenarioRun.shortened(ScenarioRun.deliveries(seen)));
+        run.clients.rollBack(session, ScenarioRun.deliveries(seen));
         onRolledBack(run, session, seen);
     }
 
-    static void onRolledBack(Run run, SessionId session, List<Copy> seen) {
+    static void onRolledBack(ScenarioRun run, SessionId session, List<ModelMessageCopy> seen) {
         run.model.transactions().rollBack(session, seen);
         if (session.mode() != SessionId.Mode.XA) {
-            for (Receiver consumer : run.model.consumers().of(session)) {
+            for (ModelConsumer consumer : run.model.consumers().of(session)) {
                 consumer.held().forEach(run.model.consumers()::giveBack);
                 consumer.setCredit(0);
             }
@@ -119,7 +119,7 @@ final class SettlementSteps {
     }
 
     /** Takes all credit from the consumers, then rolls back all that their sessions hold. */
-    static void releaseAll(Run run, List<SessionId> sessions) {
+    static void releaseAll(ScenarioRun run, List<SessionId> sessions) {
         for (SessionId session : sessions) {
             run.model.consumers().of(session).stream()
                     .filter(consumer -> consumer.credit() > 0)
@@ -139,8 +139,8 @@ final class SettlementSteps {
     }
 
     /** A consumer fails again and again. */
-    static void poison(Run run) {
-        Receiver consumer = run.pick(ConsumerSteps.openConsumers(run));
+    static void poison(ScenarioRun run) {
+        ModelConsumer consumer = run.pick(ConsumerSteps.openConsumers(run));
         for (int round = 0; consumer != null && round < POISON_ROUNDS; round++) {
             ConsumerSteps.receive(run, consumer, 1);
             if (consumer.held().isEmpty()) {
@@ -150,23 +150,23 @@ final class SettlementSteps {
         }
     }
 
-    static void decide(Run run) {
+    static void decide(ScenarioRun run) {
         String branch = run.pick(run.model.transactions().prepared());
         if (branch != null) {
             decide(run, branch, run.pick(run.model.transactions().decisionsFor(branch)));
         }
     }
 
-    static void decide(Run run, String branch, Decision decision) {
-        Transactions transactions = run.model.transactions();
+    static void decide(ScenarioRun run, String branch, ModelBranchDecision decision) {
+        TransactionsModel transactions = run.model.transactions();
         Set<String> listed = run.clients.preparedBranches();
-        Violation.unless(
+        ModelViolation.unless(
                 listed.equals(Set.copyOf(transactions.prepared())),
                 "other branches are prepared",
                 () -> "expected=" + transactions.prepared() + " got=" + listed);
         run.note("decide " + branch + " " + decision);
-        Supplier<Result> call = () -> run.clients.decide(branch, decision);
-        boolean isRollback = decision == Decision.ROLLBACK || decision == Decision.OPERATOR_ROLLBACK;
+        Supplier<DriverResponse> call = () -> run.clients.decide(branch, decision);
+        boolean isRollback = decision == ModelBranchDecision.ROLLBACK || decision == ModelBranchDecision.OPERATOR_ROLLBACK;
         // A crash may lose a delivery count, and the non-persistent messages of a prepared branch.
         boolean isRepeatable =
                 isRollback ? !transactions.hasConsumed(branch) : !ProducerSteps.isVolatile(transactions.sent(branch));
@@ -175,7 +175,7 @@ final class SettlementSteps {
     }
 
     /** An application ends, and is started again. */
-    static void reconnect(Run run) {
+    static void reconnect(ScenarioRun run) {
         int client = run.random.nextInt(SessionId.CLIENTS);
         releaseAll(
                 run,

@@ -1,19 +1,19 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.destination.Destinations;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.report.Report;
-import io.epona.broker.report.Sheet;
-import io.epona.broker.users.Right;
-import io.epona.broker.users.Scope;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 
 /** Reports whether a queue exists, to a user who may browse it. Opening a browser would create the queue. */
 final class BrowsableQueueReport implements Report {
-    private final Destinations destinations;
+    private final DestinationRegistry destinations;
 
-    BrowsableQueueReport(Destinations destinations) {
+    BrowsableQueueReport(DestinationRegistry destinations) {
         this.destinations = destinations;
     }
 
@@ -28,12 +28,12 @@ final class BrowsableQueueReport implements Report {
     }
 
     @Override
-    public void fill(Sheet sheet, String name, long after) throws RefusedException {
-        Scope queue = Scope.queue(name);
-        sheet.viewer().require(Right.BROWSE, queue);
+    public void fill(ReportPageBuilder page, String name, long after) throws RejectedException {
+        PermissionScope queue = PermissionScope.queue(name);
+        page.viewer().require(Permission.BROWSE, queue);
         if (destinations.findQueue(name) == null) {
-            throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
+            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
         }
-        sheet.add(queue.toString());
+        page.add(queue.toString());
     }
 }

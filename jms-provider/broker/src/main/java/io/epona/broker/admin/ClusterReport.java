@@ -2,7 +2,7 @@ package io.epona.broker.admin;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.report.Report;
-import io.epona.broker.report.Sheet;
+import io.epona.broker.report.ReportPageBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -43,23 +43,23 @@ final class ClusterReport implements Report {
     }
 
     @Override
-    public void fill(Sheet sheet, String about, long after) {
-        views.get().ifPresent(view -> fill(sheet, view, after));
+    public void fill(ReportPageBuilder page, String about, long after) {
+        views.get().ifPresent(view -> fill(page, view, after));
     }
 
-    private static void fill(Sheet sheet, ClusterView view, long first) {
+    private static void fill(ReportPageBuilder page, ClusterView view, long first) {
         for (long next = Math.max(0, first); next < view.members().size(); next++) {
-            if (sheet.isFull()) {
-                sheet.goOnBehind(next);
+            if (page.isFull()) {
+                page.continueAfter(next);
                 return;
             }
-            add(sheet, view, view.members().get((int) next));
+            add(page, view, view.members().get((int) next));
         }
     }
 
-    private static void add(Sheet sheet, ClusterView view, ClusterView.Member member) {
+    private static void add(ReportPageBuilder page, ClusterView view, ClusterView.Member member) {
         ClusterView.Counters counters = view.counters();
-        sheet.add(
+        page.add(
                 (long) member.node(),
                 member.address(),
                 member.role().label(),

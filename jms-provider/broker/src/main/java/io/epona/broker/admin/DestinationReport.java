@@ -1,18 +1,18 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.delivery.Exits;
-import io.epona.broker.delivery.Traffic;
-import io.epona.broker.destination.Destinations;
-import io.epona.broker.destination.Policies;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.DequeueCounters;
+import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationPolicies;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueFigures;
+import io.epona.broker.queue.QueueStatistics;
 import io.epona.broker.report.Report;
-import io.epona.broker.report.Sheet;
+import io.epona.broker.report.ReportPageBuilder;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.users.Scope;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,14 +47,14 @@ final class DestinationReport implements Report {
             "limited");
 
     /** The maximum destination numbers examined for one page, including those of deleted destinations. */
-    private static final int LOOK_LIMIT = 2_000;
+    private static final int SCAN_LIMIT = 2_000;
 
-    private final Destinations destinations;
-    private final Policies policies;
-    private final Traffic traffic;
+    private final DestinationRegistry destinations;
+    private final DestinationPolicies policies;
+    private final DeliveryStatistics traffic;
     private final EpochClock clock;
 
-    DestinationReport(Destinations destinations, Policies policies, Traffic traffic, EpochClock clock) {
+    DestinationReport(DestinationRegistry destinations, DestinationPolicies policies, DeliveryStatistics traffic, EpochClock clock) {
         this.destinations = destinations;
         this.policies = policies;
         this.traffic = traffic;
@@ -72,52 +72,52 @@ final class DestinationReport implements Report {
     }
 
     @Override
-    public void fill(Sheet sheet, String about, long after) throws RefusedException {
+    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
         if (!about.isEmpty()) {
-            fill(sheet, about);
+            fill(page, about);
             return;
         }
         int last = destinations.lastNumber();
         int number = (int) after;
-        for (int looked = 0; number < last && looked < LOOK_LIMIT && !sheet.isFull(); looked++) {
+        for (int looked = 0; number < last && looked < SCAN_LIMIT && !page.isFull(); looked++) {
             number++;
             MessageQueue queue = destinations.queueByNumber(number);
             Topic topic = queue == null ? destinations.topicByNumber(number) : null;
-            if (topic != null && sheet.shows(Scope.topic(topic.name()))) {
-                add(sheet, topic);
-            } else if (queue != null && !queue.fullName().isTopic() && sheet.shows(Scope.queue(queue.name()))) {
-                add(sheet, queue);
+            if (topic != null && page.shows(PermissionScope.topic(topic.name()))) {
+                add(page, topic);
+            } else if (queue != null && !queue.fullName().isTopic() && page.shows(PermissionScope.queue(queue.name()))) {
+                add(page, queue);
             }
         }
         if (number < last) {
-            sheet.goOnBehind(number);
+            page.continueAfter(number);
         }
     }
 
-    private void fill(Sheet sheet, String about) throws RefusedException {
-        Scope scope;
+    private void fill(ReportPageBuilder page, String about) throws RejectedException {
+        PermissionScope scope;
         try {
-            scope = Scope.parse(about);
+            scope = PermissionScope.parse(about);
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
+            throw new RejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
-        MessageQueue queue = scope.kind() == Scope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
-        Topic topic = scope.kind() == Scope.Kind.TOPIC ? destinations.findTopic(scope.name()) : null;
-        if (!sheet.shows(scope) || queue == null && topic == null) {
-            throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
+        MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
+        Topic topic = scope.kind() == PermissionScope.Kind.TOPIC ? destinations.findTopic(scope.name()) : null;
+        if (!page.shows(scope) || queue == null && topic == null) {
+            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
         } else if (queue == null) {
-            add(sheet, topic);
+            add(page, topic);
         } else {
-            add(sheet, queue);
+            add(page, queue);
         }
     }
 
-    private void add(Sheet sheet, MessageQueue queue) {
-        QueueFigures figures = QueueFigures.of(queue);
-        Exits exits = traffic.of(queue);
+    private void add(ReportPageBuilder page, MessageQueue queue) {
+        QueueStatistics figures = QueueStatistics.of(queue);
+        DequeueCounters exits = traffic.of(queue);
         DestinationProperties properties = policies.properties(queue.name(), false);
         DestinationLimits limits = policies.limits(queue.name(), false);
-        sheet.add(
+        page.add(
                 queue.fullName().uri(),
                 figures.messages(),
                 figures.bytes(),
@@ -138,31 +138,31 @@ final class DestinationReport implements Report {
                 limits.maxBytes(),
                 limits.maxAgeMs(),
                 limits.atLimit().label(),
-                exits.limited());
+                exits.evicted());
     }
 
-    private void add(Sheet sheet, Topic topic) {
+    private void add(ReportPageBuilder page, Topic topic) {
         List<MessageQueue> subscriptions = topic.ownSubscriptions();
-        QueueFigures figures = QueueFigures.NONE;
+        QueueStatistics figures = QueueStatistics.NONE;
         DestinationProperties properties = policies.properties(topic.name(), true);
         DestinationLimits limits = policies.limits(topic.name(), true);
-        Exits ended = traffic.ofEnded(topic.name());
+        DequeueCounters ended = traffic.ofEnded(topic.name());
         long acknowledged = ended.acknowledged(0);
         long redelivered = ended.redelivered();
         long deadLettered = ended.deadLettered();
-        long limited = ended.limited();
+        long limited = ended.evicted();
         long expired = ended.expired();
         for (int i = 0; i < subscriptions.size(); i++) {
-            QueueFigures each = QueueFigures.of(subscriptions.get(i));
-            Exits exits = traffic.of(subscriptions.get(i));
+            QueueStatistics each = QueueStatistics.of(subscriptions.get(i));
+            DequeueCounters exits = traffic.of(subscriptions.get(i));
             figures = figures.plus(each);
             acknowledged += exits.acknowledged(each.removed());
             redelivered += exits.redelivered();
             deadLettered += exits.deadLettered();
-            limited += exits.limited();
+            limited += exits.evicted();
             expired += exits.expired();
         }
-        sheet.add(
+        page.add(
                 "topic://" + topic.name(),
                 figures.messages(),
                 figures.bytes(),
@@ -187,7 +187,7 @@ final class DestinationReport implements Report {
     }
 
     /** Message numbers track the wall clock in microseconds. */
-    private long ageMs(QueueFigures figures) {
+    private long ageMs(QueueStatistics figures) {
         long number = figures.oldestNumber();
         return number == 0 ? 0 : Math.max(0, clock.time() - TimeUnit.MICROSECONDS.toMillis(number));
     }

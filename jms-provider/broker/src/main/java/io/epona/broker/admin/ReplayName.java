@@ -1,6 +1,6 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.admin.Replays.Wanted;
+import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.recovery.BrokerState;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -21,7 +21,7 @@ final class ReplayName {
     private final long producer;
 
     /** @param wanted a request whose target queue exists */
-    ReplayName(BrokerState state, Wanted wanted, String name) {
+    ReplayName(BrokerState state, ReplayParameters wanted, String name) {
         this.state = state;
         isEmpty = name.isEmpty();
         // A target that was deleted and recreated has a new number, and none of the messages replayed earlier.
@@ -37,7 +37,7 @@ final class ReplayName {
     }
 
     /** Assigns the name to a replay, whose number must exceed that of all earlier ones. */
-    void give(long replay, long nowMs) {
+    void assign(long replay, long nowMs) {
         if (!isEmpty) {
             state.effects().producerAdvanced(producer, replay);
             state.producers().advance(producer, replay, state.effects().lastPosition());

@@ -1,17 +1,17 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.admin.Replays.Means;
-import io.epona.broker.admin.Replays.Wanted;
+import io.epona.broker.admin.ReplayRequestHandler.ReplayDependencies;
+import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.agent.Throttle;
-import io.epona.broker.destination.Requester;
-import io.epona.broker.destination.Target;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.SendTarget;
 import io.epona.broker.past.HistoryReader;
-import io.epona.broker.session.Connection;
+import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.Origin;
+import io.epona.broker.store.EffectWriter.ProducerSequence;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;
 import io.epona.journal.JournalFailedException;
@@ -21,7 +21,7 @@ import io.epona.protocol.ErrorCode;
  * Executes one request of a replay: reads part of the log and republishes the matching messages, in short event loop
  * tasks. Pauses while the disk lags. Event loop only.
  */
-final class ReplayStep implements Throttle.Waiter {
+final class ReplayStep implements ProducerThrottle.Waiter {
     /** The bytes of log that one task reads. */
     private static final int TASK_LENGTH = 256 * 1024;
 
@@ -30,12 +30,12 @@ final class ReplayStep implements Throttle.Waiter {
     /** The maximum number of tasks per request. */
     private static final int TASKS = 128;
 
-    private final Means means;
-    private final Replays replays;
-    private final Connection connection;
+    private final ReplayDependencies dependencies;
+    private final ReplayRequestHandler replays;
+    private final BrokerConnection connection;
     private final int generation;
-    private final Wanted wanted;
-    private final HistoryReader past;
+    private final ReplayParameters request;
+    private final HistoryReader history;
     private final long last;
     private final MessageRewriter rewriter = new MessageRewriter();
     private int taskCount;
@@ -47,18 +47,18 @@ final class ReplayStep implements Throttle.Waiter {
      *
      * @param last the number of the last message to replay
      */
-    ReplayStep(Means means, Replays replays, Connection connection, Wanted wanted, HistoryReader past, long last) {
-        this.means = means;
+    ReplayStep(ReplayDependencies dependencies, ReplayRequestHandler replays, BrokerConnection connection, ReplayParameters request, HistoryReader history, long last) {
+        this.dependencies = dependencies;
         this.replays = replays;
         this.connection = connection;
         this.generation = connection.generation();
-        this.wanted = wanted;
-        this.past = past;
+        this.request = request;
+        this.history = history;
         this.last = last;
     }
 
     void schedule() {
-        means.loop().schedule(0, this::run);
+        dependencies.loop().schedule(0, this::run);
     }
 
     @Override
@@ -67,11 +67,11 @@ final class ReplayStep implements Throttle.Waiter {
     }
 
     /** Cancels this step because another request continues the replay. */
-    void giveWay() {
+    void supersede() {
         isOver = true;
         if (isAwaited()) {
-            refuse(new RefusedException(
-                    ErrorCode.ILLEGAL_STATE, "another request has taken over this replay: replay=" + wanted.replay()));
+            reject(new RejectedException(
+                    ErrorCode.ILLEGAL_STATE, "another request has taken over this replay: replay=" + request.replay()));
         }
     }
 
@@ -79,8 +79,8 @@ final class ReplayStep implements Throttle.Waiter {
         return connection.generation() == generation && connection.peer() != null;
     }
 
-    private void refuse(RefusedException e) {
-        means.answers().refuse(connection, wanted.request(), e);
+    private void reject(RejectedException e) {
+        dependencies.responses().reject(connection, request.request(), e);
     }
 
     private void run() {
@@ -90,30 +90,30 @@ final class ReplayStep implements Throttle.Waiter {
             // After a resume the client resends the request.
             end();
             return;
-        } else if (means.throttle().isDiskBusy()) {
-            means.loop().schedule(DISK_PAUSE_MS, this::run);
+        } else if (dependencies.throttle().isDiskBusy()) {
+            dependencies.loop().schedule(DISK_PAUSE_MS, this::run);
             return;
-        } else if (means.throttle().mustWait(this)) {
+        } else if (dependencies.throttle().mustWait(this)) {
             return;
         }
         try {
-            Target target = requireTarget();
-            means.state().effects().patient(true).run(() -> publishSome(target));
-        } catch (RefusedException e) {
-            past.close();
+            SendTarget target = requireTarget();
+            dependencies.state().effects().deferrable(true).run(() -> publishSome(target));
+        } catch (RejectedException e) {
+            history.close();
             end();
-            refuse(e);
+            reject(e);
             return;
         } catch (JournalFailedException e) {
-            past.close();
+            history.close();
             end();
-            refuse(new RefusedException(ErrorCode.ILLEGAL_STATE, "replay is incomplete: cause=" + e.getMessage()));
+            reject(new RejectedException(ErrorCode.ILLEGAL_STATE, "replay is incomplete: cause=" + e.getMessage()));
             return;
         }
         taskCount++;
-        if (past.isAtEnd() || taskCount == TASKS) {
+        if (history.isAtEnd() || taskCount == TASKS) {
             end();
-            replays.onDone(connection, wanted, count, past);
+            replays.onDone(connection, request, count, history);
         } else {
             schedule();
         }
@@ -121,33 +121,33 @@ final class ReplayStep implements Throttle.Waiter {
 
     private void end() {
         isOver = true;
-        replays.onEnded(this, wanted.replay());
+        replays.onEnded(this, request.replay());
     }
 
-    private Target requireTarget() throws RefusedException {
-        replays.requireSource(wanted);
-        if (means.state().destinations().findQueue(wanted.target()) == null) {
-            throw new RefusedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + wanted.target());
-        } else if (means.throttle().isDiskFull() || !means.throttle().hasRoomFor(TASK_LENGTH)) {
-            throw new RefusedException(
-                    ErrorCode.RESOURCES_EXHAUSTED, means.throttle().describeFullDisk());
-        } else if (!means.throttle().heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
-            throw means.throttle().heap().reject(ErrorCode.RESOURCES_EXHAUSTED, HeapSizes.ENTRY);
+    private SendTarget requireTarget() throws RejectedException {
+        replays.requireSource(request);
+        if (dependencies.state().destinations().findQueue(request.target()) == null) {
+            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + request.target());
+        } else if (dependencies.throttle().isDiskFull() || !dependencies.throttle().hasRoomFor(TASK_LENGTH)) {
+            throw new RejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, dependencies.throttle().describeFullDisk());
+        } else if (!dependencies.throttle().heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
+            throw dependencies.throttle().heap().reject(ErrorCode.RESOURCES_EXHAUSTED, HeapSizes.ENTRY);
         }
-        return means.state().destinations().target(wanted.target(), true, Requester.BROKER);
+        return dependencies.state().destinations().target(request.target(), true, DestinationAuthorizer.BROKER);
     }
 
-    private void publishSome(Target target) {
-        EffectWriter effects = means.state().effects();
-        past.refill(TASK_LENGTH);
-        while (past.next(last)) {
-            StoredMessage copy = rewriter.toQueueAgain(past.message(), wanted.target(), past.dueMs(replays.nowMs()));
-            Origin origin = new Origin(wanted.replay(), past.number());
-            means.state().publisher().publish(target, copy, null, origin, true);
-            means.state().producers().advance(wanted.replay(), past.number(), effects.lastPosition());
+    private void publishSome(SendTarget target) {
+        EffectWriter effects = dependencies.state().effects();
+        history.refill(TASK_LENGTH);
+        while (history.next(last)) {
+            StoredMessage copy = rewriter.replayToQueue(history.message(), request.target(), history.dueMs(replays.nowMs()));
+            ProducerSequence origin = new ProducerSequence(request.replay(), history.number());
+            dependencies.state().publisher().publish(target, copy, null, origin, true);
+            dependencies.state().producers().advance(request.replay(), history.number(), effects.lastPosition());
             count++;
         }
         // The log pin also advances where nothing matched, so a resumed replay must not need that part again.
-        replays.notePassed(wanted.replay(), past.isAtEnd() ? last : past.number());
+        replays.notePassed(request.replay(), history.isAtEnd() ? last : history.number());
     }
 }

@@ -1,10 +1,10 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.report.Report;
-import io.epona.broker.report.Sheet;
-import io.epona.broker.schedule.Schedule;
-import io.epona.broker.schedule.Timetable;
-import io.epona.broker.users.Scope;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.schedule.CronSchedule;
+import io.epona.broker.schedule.CronScheduler;
+import io.epona.broker.users.PermissionScope;
 import java.util.List;
 
 /** Reports the schedules, ordered by name. */
@@ -12,9 +12,9 @@ final class ScheduleReport implements Report {
     private static final List<String> COLUMNS =
             List.of("name", "cron", "zone", "destination", "nextMs", "body", "bodyLength");
 
-    private final Timetable timetable;
+    private final CronScheduler timetable;
 
-    ScheduleReport(Timetable timetable) {
+    ScheduleReport(CronScheduler timetable) {
         this.timetable = timetable;
     }
 
@@ -29,25 +29,25 @@ final class ScheduleReport implements Report {
     }
 
     @Override
-    public void fill(Sheet sheet, String about, long after) {
+    public void fill(ReportPageBuilder page, String about, long after) {
         int at = 0;
-        for (Schedule schedule : timetable.schedules().all()) {
+        for (CronSchedule schedule : timetable.schedules().all()) {
             if (at++ < after) {
                 continue;
-            } else if (sheet.isFull()) {
-                sheet.goOnBehind(at - 1L);
+            } else if (page.isFull()) {
+                page.continueAfter(at - 1L);
                 return;
             }
-            Scope scope =
-                    schedule.isForQueue() ? Scope.queue(schedule.destination()) : Scope.topic(schedule.destination());
-            if (sheet.shows(scope)) {
-                sheet.add(
+            PermissionScope scope =
+                    schedule.isForQueue() ? PermissionScope.queue(schedule.destination()) : PermissionScope.topic(schedule.destination());
+            if (page.shows(scope)) {
+                page.add(
                         schedule.name(),
                         schedule.cron().toString(),
                         schedule.cron().zone().getId(),
                         schedule.uri(),
                         timetable.nextMs(schedule),
-                        sheet.viewer().mayReadMessages(scope) ? schedule.body() : "",
+                        page.viewer().mayReadMessages(scope) ? schedule.body() : "",
                         (long) schedule.body().length());
             }
         }

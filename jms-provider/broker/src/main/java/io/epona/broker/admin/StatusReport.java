@@ -1,20 +1,20 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.Throttle;
-import io.epona.broker.delivery.Deliveries;
-import io.epona.broker.delivery.Exits;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.DequeueCounters;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
-import io.epona.broker.report.Sheet;
-import io.epona.broker.session.Connections;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectsFormat;
-import io.epona.broker.store.MessageMemory;
-import io.epona.broker.transaction.Branch;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.XaBranch;
 import io.epona.journal.Journal;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
@@ -63,20 +63,20 @@ final class StatusReport implements Report {
             "lastScrubMs");
 
     private final BrokerState state;
-    private final Deliveries deliveries;
-    private final Throttle throttle;
+    private final DeliveryScheduler deliveries;
+    private final ProducerThrottle throttle;
     private final CoreSettings settings;
-    private final Connections connections;
+    private final ConnectionRegistry connections;
     private final Journal journal;
     private final EpochClock clock;
     private final long startedMs;
 
     StatusReport(
             BrokerState state,
-            Deliveries deliveries,
-            Throttle throttle,
+            DeliveryScheduler deliveries,
+            ProducerThrottle throttle,
             CoreSettings settings,
-            Connections connections,
+            ConnectionRegistry connections,
             Journal journal,
             EpochClock clock) {
         this.state = state;
@@ -95,23 +95,23 @@ final class StatusReport implements Report {
     }
 
     @Override
-    public void fill(Sheet sheet, String about, long after) {
+    public void fill(ReportPageBuilder page, String about, long after) {
         long nowMs = clock.time();
         long prepared = 0;
         long firstPreparedMs = nowMs;
-        for (Branch branch : state.branches().all()) {
-            if (branch.is(Branch.State.PREPARED)) {
+        for (XaBranch branch : state.branches().all()) {
+            if (branch.is(XaBranch.XaBranchState.PREPARED)) {
                 prepared++;
                 firstPreparedMs = Math.min(firstPreparedMs, branch.preparedMs());
             }
         }
-        Exits exits = deliveries.traffic().all();
-        MessageMemory memory = state.stores().memory();
-        BrokerLoop.SocketUsage sockets = connections.socketUsage();
+        DequeueCounters exits = deliveries.statistics().all();
+        InMemoryMessageStore memory = state.stores().memory();
+        BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
         MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
         DamageReports damage = state.stores().damage();
-        sheet.add(
+        page.add(
                 startedMs,
                 nowMs,
                 isDurable ? settings.durability().label() : "none",
@@ -145,10 +145,10 @@ final class StatusReport implements Report {
                 (long) EffectsFormat.SUPPORTED,
                 journal.syncTimes().sumNs(),
                 connections.failedRequestCount(),
-                exits.limited(),
+                exits.evicted(),
                 quarantine == null ? 0L : quarantine.messageCount(),
                 damage.damagedRecords(),
-                deliveries.traffic().damagedInTransit(),
+                deliveries.statistics().damagedInTransit(),
                 damage.scrubbedBytes(),
                 damage.lastScrubMs());
     }

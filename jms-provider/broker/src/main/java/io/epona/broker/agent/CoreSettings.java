@@ -27,7 +27,7 @@ public record CoreSettings(
         Durability durability,
         DestinationSettings destinations,
         Users users,
-        Transactions transactions,
+        XaSettings transactions,
         int maxHeartbeatMs,
         long heapBudget) {
 
@@ -57,7 +57,7 @@ public record CoreSettings(
             Durability durability,
             DestinationSettings destinations,
             Users users,
-            Transactions transactions) {
+            XaSettings transactions) {
         this(
                 limits,
                 resumeGraceMs,
@@ -82,12 +82,12 @@ public record CoreSettings(
      * @param timeoutMs the default time that a branch may take until it is prepared
      * @param outcomeRetentionMs how long the outcome of a completed branch is retained
      */
-    public record Transactions(long timeoutMs, long outcomeRetentionMs) {
+    public record XaSettings(long timeoutMs, long outcomeRetentionMs) {
         /** A timeout of five minutes and a retention of one hour. */
-        public static final Transactions DEFAULT = new Transactions(5 * 60_000, 60 * 60_000);
+        public static final XaSettings DEFAULT = new XaSettings(5 * 60_000, 60 * 60_000);
 
         /** The clients' default resume timeout, with a margin. */
-        private static final long PATIENCE_MS = 2L * UriOption.RESUME_TIMEOUT_MS.defaultValue();
+        private static final long MIN_PRODUCER_RETENTION_MS = 2L * UriOption.RESUME_TIMEOUT_MS.defaultValue();
 
         /**
          * Returns how long the producer sequences of a lost client are retained. They include the outcomes of local
@@ -95,7 +95,7 @@ public record CoreSettings(
          * resend its unconfirmed messages.
          */
         public long producerRetentionMs() {
-            return Math.max(PATIENCE_MS, outcomeRetentionMs);
+            return Math.max(MIN_PRODUCER_RETENTION_MS, outcomeRetentionMs);
         }
     }
 }

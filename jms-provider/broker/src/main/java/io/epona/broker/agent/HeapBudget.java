@@ -1,6 +1,6 @@
 package io.epona.broker.agent;
 
-import io.epona.broker.store.MessageMemory;
+import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.protocol.ErrorCode;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ public final class HeapBudget {
     private static final int SIXTEENTHS = 16;
 
     private final long limit;
-    private final MessageMemory memory;
+    private final InMemoryMessageStore memory;
     private final EpochClock clock;
     private Census census = tally -> {};
     private long counted;
@@ -64,7 +64,7 @@ public final class HeapBudget {
         }
     }
 
-    /** Adds up the broker's state, except for the bodies in {@link MessageMemory}. Has no side effects. */
+    /** Adds up the broker's state, except for the bodies in {@link InMemoryMessageStore}. Has no side effects. */
     @FunctionalInterface
     public interface Census {
         /** Calls the tally once for each object visited. */
@@ -91,19 +91,19 @@ public final class HeapBudget {
     }
 
     /** @param limit in bytes */
-    public HeapBudget(long limit, MessageMemory memory, EpochClock clock) {
+    public HeapBudget(long limit, InMemoryMessageStore memory, EpochClock clock) {
         this.limit = limit;
         this.memory = memory;
         this.clock = clock;
     }
 
     /** Sets the census. Called once, when the state is fully constructed. */
-    public void countBy(Census newCensus) {
+    public void setCensus(Census newCensus) {
         census = newCensus;
     }
 
     /** Charges bytes, or rejects the request with {@link ErrorCode#RESOURCES_EXHAUSTED}. */
-    public void charge(Use use, long bytes) throws RefusedException {
+    public void charge(Use use, long bytes) throws RejectedException {
         if (!tryCharge(use, bytes)) {
             throw reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
         }
@@ -142,9 +142,9 @@ public final class HeapBudget {
     }
 
     /** Counts a rejection and returns the exception that describes it. */
-    public RefusedException reject(ErrorCode code, long bytes) {
+    public RejectedException reject(ErrorCode code, long bytes) {
         rejectionCount++;
-        return new RefusedException(
+        return new RejectedException(
                 code,
                 "heap budget is exhausted, consume messages, close clients or delete destinations: usedBytes="
                         + estimate() + " neededBytes=" + bytes + " budget=" + limit + " setting=limits.heap");

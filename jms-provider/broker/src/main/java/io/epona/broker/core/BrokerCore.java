@@ -1,65 +1,65 @@
 package io.epona.broker.core;
 
-import io.epona.broker.access.Access;
-import io.epona.broker.access.FailureBrake;
-import io.epona.broker.admin.Administration;
-import io.epona.broker.admin.Beginnings;
-import io.epona.broker.admin.ClusterRequests;
-import io.epona.broker.admin.Leadership;
-import io.epona.broker.admin.Replays;
-import io.epona.broker.admin.Reports;
-import io.epona.broker.admin.ScheduleRequests;
-import io.epona.broker.agent.BrokerLoop;
-import io.epona.broker.agent.Confirmations;
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.access.LoginFailureBackoff;
+import io.epona.broker.admin.AdminRequestHandler;
+import io.epona.broker.admin.StartPositionHandler;
+import io.epona.broker.admin.StepDownHandler;
+import io.epona.broker.admin.ClusterLeadership;
+import io.epona.broker.admin.ReplayRequestHandler;
+import io.epona.broker.admin.ReportRequestHandler;
+import io.epona.broker.admin.ScheduleRequestHandler;
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.PendingConfirmations;
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.Peer;
-import io.epona.broker.agent.Throttle;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.BacklogIndexer;
-import io.epona.broker.delivery.DeadLetters;
-import io.epona.broker.delivery.Deliveries;
-import io.epona.broker.delivery.DeliveryHistory;
-import io.epona.broker.delivery.DueMessages;
-import io.epona.broker.delivery.Expiry;
-import io.epona.broker.delivery.MessageReader;
-import io.epona.broker.delivery.Overflow;
-import io.epona.broker.delivery.Removal;
-import io.epona.broker.delivery.Returns;
-import io.epona.broker.delivery.Traffic;
-import io.epona.broker.destination.Backlogs;
-import io.epona.broker.destination.Policies;
-import io.epona.broker.inbound.BranchRequestDecoder;
-import io.epona.broker.inbound.ClientRequests;
-import io.epona.broker.inbound.Gate;
-import io.epona.broker.inbound.PeerHandler;
+import io.epona.broker.delivery.DeadLetterMover;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.DeliveryTrace;
+import io.epona.broker.delivery.MessageDeadlineTimer;
+import io.epona.broker.delivery.ExpiredMessageHandler;
+import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.delivery.OverflowEvictor;
+import io.epona.broker.delivery.MessageRemover;
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.destination.BacklogIndexRegistry;
+import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.inbound.XaRequestDecoder;
+import io.epona.broker.inbound.ClientRequestDecoder;
+import io.epona.broker.inbound.ConnectionAcceptor;
+import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.index.IndexedLog;
-import io.epona.broker.integrity.Quarantine;
-import io.epona.broker.integrity.Scrubber;
-import io.epona.broker.past.Latecomers;
-import io.epona.broker.queue.Deadlines;
+import io.epona.broker.integrity.MessageQuarantine;
+import io.epona.broker.integrity.LogScrubber;
+import io.epona.broker.past.CatchUpCoordinator;
+import io.epona.broker.queue.ChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerAudit;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.recovery.Checkpoints;
-import io.epona.broker.recovery.Reclaim;
-import io.epona.broker.recovery.Recovery;
-import io.epona.broker.recovery.RetainedLog;
+import io.epona.broker.recovery.Checkpointer;
+import io.epona.broker.recovery.LogCompactor;
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.LogRetention;
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.schedule.Timetable;
-import io.epona.broker.session.Answers;
-import io.epona.broker.session.BranchRequests;
-import io.epona.broker.session.Browsing;
-import io.epona.broker.session.Connections;
-import io.epona.broker.session.ConsumerRequests;
-import io.epona.broker.session.OutgoingFrames;
-import io.epona.broker.session.Pace;
-import io.epona.broker.session.Service;
-import io.epona.broker.session.TemporaryRequests;
+import io.epona.broker.schedule.CronScheduler;
+import io.epona.broker.session.ResponseSender;
+import io.epona.broker.session.XaRequestExecutor;
+import io.epona.broker.session.QueueBrowseHandler;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.ConsumerRequestHandler;
+import io.epona.broker.session.BrokerFrameEncoder;
+import io.epona.broker.session.TopicBackpressure;
+import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.store.EffectsFormat;
-import io.epona.broker.store.Recorded;
-import io.epona.broker.transaction.BranchCompletion;
-import io.epona.broker.transaction.Branches;
-import io.epona.broker.transaction.Inquiries;
-import io.epona.broker.transaction.TransactionSpace;
+import io.epona.broker.store.JournaledState;
+import io.epona.broker.transaction.XaBranchCompleter;
+import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.TransactionCheckSender;
+import io.epona.broker.transaction.TransactionResources;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
@@ -84,23 +84,23 @@ import org.agrona.concurrent.EpochClock;
 public final class BrokerCore {
     private static final long STOP_PAUSE_NS = 100_000;
 
-    private final BrokerLoop loop;
+    private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
     private final IndexedLog log;
     private final BrokerState state;
-    private final Service service;
-    private final Latecomers latecomers;
-    private final TemporaryRequests temporaryRequests;
-    private final Gate gate;
-    private final Connections connections;
-    private final Checkpoints checkpoints;
+    private final SessionDependencies service;
+    private final CatchUpCoordinator catchUp;
+    private final TemporaryDestinationHandler temporaryRequests;
+    private final ConnectionAcceptor acceptor;
+    private final ConnectionRegistry connections;
+    private final Checkpointer checkpoints;
     private final BrokerAudit audit;
-    private final Quarantine quarantine;
-    private final Timetable timetable;
+    private final MessageQuarantine quarantine;
+    private final CronScheduler scheduler;
     private final DutyCycle dutyCycle;
-    private final FormerHolders formerHolders;
-    private final Leadership leadership = new Leadership();
+    private final RestartGracePeriod gracePeriod;
+    private final ClusterLeadership leadership = new ClusterLeadership();
     private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
 
     /**
@@ -108,107 +108,107 @@ public final class BrokerCore {
      *
      * @throws JournalOpenException if the journal cannot be opened
      */
-    public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerLoop loop, EpochClock clock)
+    public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
         this.loop = loop;
         this.clock = clock;
-        Deadlines deadlines = new Deadlines();
-        Policies policies = new Policies(settings.destinations());
-        this.state = BrokerState.begin(settings, policies, deadlines, this::onWork, clock);
-        Recovery recovery = new Recovery(state);
+        ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
+        DestinationPolicies policies = new DestinationPolicies(settings.destinations());
+        this.state = BrokerState.empty(settings, policies, deadlines, this::onWork, clock);
+        BrokerRecovery recovery = new BrokerRecovery(state);
         this.journal = opener.open(recovery);
         recovery.finish(clock.time());
         state.open(journal);
         // These queues cannot be consumed, but compaction must stall rather than drop their messages.
-        recovery.nameless().forEach(state.stores().references()::retainAll);
+        recovery.unknownQueues().forEach(state.stores().references()::retainAll);
         this.log = new IndexedLog(journal, policies::indexedProperties, loop);
-        MessageReader reader = new MessageReader(journal, state.stores());
-        Throttle throttle = new Throttle(journal, state.stores().memory(), settings, clock);
-        Removal removal = new Removal(state.stores());
-        Traffic traffic = new Traffic(new DeliveryHistory(journal, clock, policies));
-        DeadLetters deadLetters =
-                new DeadLetters(policies, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
-        Expiry expiry = new Expiry(deadLetters, removal, state.effects());
-        Returns returns = new Returns(deadLetters, expiry, removal, state.effects(), clock);
-        Deliveries deliveries =
-                new Deliveries(log, clock, policies, new Deliveries.Ends(removal, expiry, returns, traffic), reader);
-        Backlogs backlogs = state.destinations().targets().backlogs();
-        Overflow overflow = new Overflow(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
+        QueuedMessageReader reader = new QueuedMessageReader(journal, state.stores());
+        ProducerThrottle throttle = new ProducerThrottle(journal, state.stores().memory(), settings, clock);
+        MessageRemover removal = new MessageRemover(state.stores());
+        DeliveryStatistics traffic = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
+        DeadLetterMover deadLetters =
+                new DeadLetterMover(policies, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
+        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
+        RedeliveryHandler returns = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
+        DeliveryScheduler deliveries =
+                new DeliveryScheduler(log, clock, policies, new DeliveryScheduler.DequeueHandlers(removal, expiry, returns, traffic), reader);
+        BacklogIndexRegistry backlogs = state.destinations().targets().backlogs();
+        OverflowEvictor overflow = new OverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
         BacklogIndexer backlogIndexer = new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
-        DueMessages dueMessages = new DueMessages(deadlines, expiry, loop, clock);
-        this.service = serve(
+        MessageDeadlineTimer dueMessages = new MessageDeadlineTimer(deadlines, expiry, loop, clock);
+        this.service = sessionDependencies(
                 settings,
-                new Access(settings.users(), new FailureBrake(clock)),
+                new AccessControl(settings.users(), new LoginFailureBackoff(clock)),
                 loop,
                 state,
                 deliveries,
                 space(settings, state, reader, throttle));
-        this.latecomers = new Latecomers(loop, state, deliveries, throttle, log, clock, settings.isDurable());
-        this.temporaryRequests = new TemporaryRequests(state.destinations(), deliveries);
-        this.connections = new Connections(service);
-        this.formerHolders = new FormerHolders(service, connections);
-        throttle.heap().countBy(new HeapCensus(state, connections));
-        this.timetable = timetable(throttle);
-        this.gate = new Gate(service, connections, requests(policies));
-        List<Recorded> recorded = new ArrayList<>(state.recorded());
+        this.catchUp = new CatchUpCoordinator(loop, state, deliveries, throttle, log, clock, settings.isDurable());
+        this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
+        this.connections = new ConnectionRegistry(service);
+        this.gracePeriod = new RestartGracePeriod(service, connections);
+        throttle.heap().setCensus(new HeapCensus(state, connections));
+        this.scheduler = scheduler(throttle);
+        this.acceptor = new ConnectionAcceptor(service, connections, requests(policies));
+        List<JournaledState> recorded = new ArrayList<>(state.journaledParts());
         recorded.add(connections);
-        RetainedLog retained = new RetainedLog(journal, policies, clock);
+        LogRetention retained = new LogRetention(journal, policies, clock);
         retained.keepFor(log.pins()::oldest, state);
-        Reclaim reclaim = new Reclaim(journal, state, recorded, retained, loop::nanoTime);
-        this.checkpoints = new Checkpoints(journal, state, recorded, recovery);
-        this.quarantine = new Quarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
-        this.audit = new BrokerAudit(state, journal, recovery.nameless());
+        LogCompactor reclaim = new LogCompactor(journal, state, recorded, retained, loop::nanoTime);
+        this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
+        this.quarantine = new MessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
+        this.audit = new BrokerAudit(state, journal, recovery.unknownQueues());
         JournalMaintenance maintenance =
-                new JournalMaintenance(settings, loop, log, reclaim, checkpoints, formerHolders);
+                new JournalMaintenance(settings, loop, log, reclaim, checkpoints, gracePeriod);
         this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance, clock);
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 
     /** Builds the handlers for all client and administrator requests. */
-    private ClientRequests requests(Policies policies) {
-        Deliveries deliveries = service.deliveries();
-        Throttle throttle = service.throttle();
-        Branches branches = service.branches();
+    private ClientRequestDecoder requests(DestinationPolicies policies) {
+        DeliveryScheduler deliveries = service.deliveries();
+        ProducerThrottle throttle = service.throttle();
+        XaBranchAssociations branches = service.branches();
         boolean isDurable = service.settings().isDurable();
-        Answers answers = new Answers(service.frames(), service.confirmations(), state.effects());
-        BranchCompletion completion = new BranchCompletion(
-                branches, service.space(), state.destinations(), deliveries.removal(), deliveries.returns());
-        Reports.Subjects subjects =
-                new Reports.Subjects(state, deliveries, throttle, connections, policies, timetable, log);
-        return new ClientRequests(
-                new ConsumerRequests(state, deliveries, latecomers, branches, service.pace(), answers),
-                new Browsing(state, deliveries, loop, answers),
+        ResponseSender responses = new ResponseSender(service.frames(), service.confirmations(), state.effects());
+        XaBranchCompleter completion = new XaBranchCompleter(
+                branches, service.space(), state.destinations(), deliveries.removal(), deliveries.redelivery());
+        ReportRequestHandler.ReportSources subjects =
+                new ReportRequestHandler.ReportSources(state, deliveries, throttle, connections, policies, scheduler, log);
+        return new ClientRequestDecoder(
+                new ConsumerRequestHandler(state, deliveries, catchUp, branches, service.topicBackpressure(), responses),
+                new QueueBrowseHandler(state, deliveries, loop, responses),
                 temporaryRequests,
-                answers,
+                responses,
                 List.of(
-                        new Administration(state, deliveries, throttle, loop, service.access(), connections, answers),
-                        new Replays(new Replays.Means(state, throttle, loop, answers), log, isDurable, clock),
-                        new Beginnings(state, latecomers, log, isDurable, loop, answers),
-                        new ScheduleRequests(state, timetable, answers),
-                        new ClusterRequests(leadership, loop, answers),
-                        new BranchRequestDecoder(new BranchRequests(branches, completion, loop, answers)),
-                        new Reports(subjects, leadership, service.settings(), service.access(), answers, clock)));
+                        new AdminRequestHandler(state, deliveries, throttle, loop, service.access(), connections, responses),
+                        new ReplayRequestHandler(new ReplayRequestHandler.ReplayDependencies(state, throttle, loop, responses), log, isDurable, clock),
+                        new StartPositionHandler(state, catchUp, log, isDurable, loop, responses),
+                        new ScheduleRequestHandler(state, scheduler, responses),
+                        new StepDownHandler(leadership, loop, responses),
+                        new XaRequestDecoder(new XaRequestExecutor(branches, completion, loop, responses)),
+                        new ReportRequestHandler(subjects, leadership, service.settings(), service.access(), responses, clock)));
     }
 
-    private Inquiries inquiries() {
-        return new Inquiries(
+    private TransactionCheckSender transactionChecks() {
+        return new TransactionCheckSender(
                 loop,
                 service.throttle(),
                 clock,
                 state.branches(),
-                new Inquiries.State(
+                new TransactionCheckSender.CheckSenderContext(
                         state.destinations(),
                         state.publisher(),
                         state.producers(),
                         state.effects()));
     }
 
-    private Timetable timetable(Throttle throttle) {
-        return new Timetable(
+    private CronScheduler scheduler(ProducerThrottle throttle) {
+        return new CronScheduler(
                 loop,
                 throttle,
                 clock,
-                new Timetable.State(
+                new CronScheduler.CronSchedulerContext(
                         state.schedules(),
                         state.producers(),
                         state.destinations(),
@@ -216,9 +216,9 @@ public final class BrokerCore {
                         state.effects()));
     }
 
-    private static TransactionSpace space(
-            CoreSettings settings, BrokerState state, MessageReader reader, Throttle throttle) {
-        return new TransactionSpace(
+    private static TransactionResources space(
+            CoreSettings settings, BrokerState state, QueuedMessageReader reader, ProducerThrottle throttle) {
+        return new TransactionResources(
                 state.stores(),
                 state.publisher(),
                 state.large(),
@@ -228,25 +228,25 @@ public final class BrokerCore {
                 settings.limits().transactionMemory(settings.isDurable()));
     }
 
-    private static Service serve(
+    private static SessionDependencies sessionDependencies(
             CoreSettings settings,
-            Access access,
-            BrokerLoop loop,
+            AccessControl access,
+            BrokerEventLoop loop,
             BrokerState state,
-            Deliveries deliveries,
-            TransactionSpace space) {
-        return new Service(
+            DeliveryScheduler deliveries,
+            TransactionResources space) {
+        return new SessionDependencies(
                 settings,
                 access,
                 loop,
                 state,
-                new Confirmations(deliveries.stages()),
-                new OutgoingFrames(),
+                new PendingConfirmations(deliveries.stages()),
+                new BrokerFrameEncoder(),
                 deliveries,
                 space.throttle(),
-                new Pace(loop),
+                new TopicBackpressure(loop),
                 space,
-                new Branches(settings, space, state.branches(), loop, deliveries.returns()));
+                new XaBranchAssociations(settings, space, state.branches(), loop, deliveries.redelivery()));
     }
 
     /** Opens the journal and replays every record to the handler. */
@@ -257,20 +257,20 @@ public final class BrokerCore {
     }
 
     /** Stores the log's search indexes in the given directory. Must be called before {@link #start}. */
-    public void indexIn(Path journalDirectory) {
+    public void openIndexes(Path journalDirectory) {
         log.open(journalDirectory);
     }
 
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
-    public void scrubAt(long bytesPerSecond) {
+    public void startScrubber(long bytesPerSecond) {
         if (bytesPerSecond > 0 && service.settings().isDurable()) {
-            new Scrubber(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
+            new LogScrubber(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
         }
     }
 
     /** Applies new users and permissions. */
     public void changeUsers(Users users) {
-        service.access().change(users);
+        service.access().setUsers(users);
         connections.onUsersChanged();
     }
 
@@ -280,8 +280,8 @@ public final class BrokerCore {
      * @param reloader must not block; calls its argument on any thread, with null on success and otherwise the error
      *     text
      */
-    public void reloadBy(Consumer<Consumer<String>> reloader) {
-        service.access().reloadBy(reloader);
+    public void setReloader(Consumer<Consumer<String>> reloader) {
+        service.access().setReloader(reloader);
     }
 
     /** Caps the effects version at the one that all cluster nodes support. Called on a leader before {@link #start}. */
@@ -307,14 +307,14 @@ public final class BrokerCore {
      * period.
      */
     public void start() {
-        formerHolders.await();
+        gracePeriod.start();
         activateFormat();
         quarantine.begin();
-        latecomers.resume();
-        timetable.begin();
-        inquiries().begin();
+        catchUp.resume();
+        scheduler.begin();
+        transactionChecks().begin();
         state.destinations().temporaries().awaitOwners();
-        loop.schedule(service.settings().resumeGraceMs(), temporaryRequests::endAbandoned);
+        loop.schedule(service.settings().resumeGraceMs(), temporaryRequests::deleteAbandoned);
     }
 
     private void activateFormat() {
@@ -324,8 +324,8 @@ public final class BrokerCore {
     }
 
     /** Accepts a socket and returns the handler for its frames. */
-    public PeerHandler accept(Peer peer) {
-        return gate.accept(peer);
+    public ClientSocketHandler accept(ClientSocket peer) {
+        return acceptor.accept(peer);
     }
 
     /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */

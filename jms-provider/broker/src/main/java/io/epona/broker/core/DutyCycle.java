@@ -1,20 +1,20 @@
 package io.epona.broker.core;
 
-import io.epona.broker.agent.BrokerLoop;
-import io.epona.broker.agent.Confirmations;
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.PendingConfirmations;
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.Gathering;
-import io.epona.broker.agent.Throttle;
+import io.epona.broker.agent.GroupCommitDelay;
+import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.BacklogIndexer;
-import io.epona.broker.delivery.Deliveries;
-import io.epona.broker.delivery.DueMessages;
-import io.epona.broker.delivery.Overflow;
-import io.epona.broker.delivery.Publisher;
-import io.epona.broker.destination.Destinations;
-import io.epona.broker.session.Pace;
-import io.epona.broker.session.Service;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.MessageDeadlineTimer;
+import io.epona.broker.delivery.OverflowEvictor;
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.session.TopicBackpressure;
+import io.epona.broker.session.SessionDependencies;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.Producers;
+import io.epona.broker.store.ProducerSequences;
 import io.epona.journal.Journal;
 import org.agrona.concurrent.EpochClock;
 
@@ -29,36 +29,36 @@ final class DutyCycle {
     private static final int FEW_WAITING = 2;
 
     /** How long effects that no client waits for, such as acknowledgements, may stay unflushed. */
-    private static final int PATIENCE_MS = 5;
+    private static final int LAZY_FLUSH_DELAY_MS = 5;
 
     /** The maximum number of producers expired in one duty cycle. */
     private static final int FORGET_LIMIT = 1_000;
 
     private final CoreSettings settings;
-    private final BrokerLoop loop;
+    private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
     private final EffectWriter effects;
-    private final Publisher publisher;
-    private final Producers producers;
-    private final Destinations destinations;
-    private final Confirmations confirmations;
-    private final Deliveries deliveries;
-    private final Throttle throttle;
-    private final Pace pace;
+    private final MessagePublisher publisher;
+    private final ProducerSequences producers;
+    private final DestinationRegistry destinations;
+    private final PendingConfirmations confirmations;
+    private final DeliveryScheduler deliveries;
+    private final ProducerThrottle throttle;
+    private final TopicBackpressure topicBackpressure;
     private final BacklogIndexer backlogIndexer;
-    private final DueMessages dueMessages;
-    private final Overflow overflow;
+    private final MessageDeadlineTimer dueMessages;
+    private final OverflowEvictor overflow;
     private final JournalMaintenance maintenance;
-    private final Gathering gathering;
+    private final GroupCommitDelay groupCommit;
     private boolean isWriteScheduled;
 
     DutyCycle(
-            Service service,
+            SessionDependencies service,
             Journal journal,
             BacklogIndexer backlogIndexer,
-            DueMessages dueMessages,
-            Overflow overflow,
+            MessageDeadlineTimer dueMessages,
+            OverflowEvictor overflow,
             JournalMaintenance maintenance,
             EpochClock clock) {
         this.settings = service.settings();
@@ -72,12 +72,12 @@ final class DutyCycle {
         this.confirmations = service.confirmations();
         this.deliveries = service.deliveries();
         this.throttle = service.throttle();
-        this.pace = service.pace();
+        this.topicBackpressure = service.topicBackpressure();
         this.backlogIndexer = backlogIndexer;
         this.dueMessages = dueMessages;
         this.overflow = overflow;
         this.maintenance = maintenance;
-        this.gathering = new Gathering(confirmations, loop);
+        this.groupCommit = new GroupCommitDelay(confirmations, loop);
     }
 
     void run() {
@@ -89,29 +89,29 @@ final class DutyCycle {
         int waitingCount = confirmations.count();
         // Confirm before dispatching: deliveries keep the event loop busy, and often the sender's socket too.
         confirm();
-        if (deliveries.isLong()) {
+        if (deliveries.hasManyScheduled()) {
             loop.flush();
         }
         if (confirmations.count() > FEW_WAITING) {
             // Let the disk work during the dispatch.
-            journal.flush(effects.takeDemand());
+            journal.flush(effects.takeRequiredLevel());
         }
-        long handedOut = deliveries.handedOutCount();
-        boolean isTold = confirmations.takeToldAhead();
+        long deliveredBefore = deliveries.deliveredCount();
+        boolean hasEarlyResponse = confirmations.takeEarlyResponse();
         backlogIndexer.run();
         boolean isBusy = deliveries.dispatch()
-                || isTold
-                || deliveries.handedOutCount() != handedOut
+                || hasEarlyResponse
+                || deliveries.deliveredCount() != deliveredBefore
                 || waitingCount > FEW_WAITING;
-        boolean mayWait = mayWait(isBusy);
+        boolean mayWait = mayDelayFlush(isBusy);
         if (isBusy && !mayWait) {
-            journal.flush(effects.takeDemand());
-        } else if (!mayWait && journal.flushHere(effects.takeDemand())) {
+            journal.flush(effects.takeRequiredLevel());
+        } else if (!mayWait && journal.flushInline(effects.takeRequiredLevel())) {
             deliveries.onDurable();
         }
         confirm();
         throttle.reopen();
-        pace.release();
+        topicBackpressure.release();
         if (destinations.targets().release()) {
             loop.requestCycle();
         }
@@ -122,27 +122,27 @@ final class DutyCycle {
         maintenance.step();
         if (!mayWait) {
             // Dispatch may have removed expired messages, and compaction may have copied some.
-            journal.flush(effects.takeDemand());
+            journal.flush(effects.takeRequiredLevel());
         }
         dueMessages.arm();
     }
 
     private void confirm() {
         if (confirmations.release(journal.durablePosition())) {
-            gathering.onAnswered();
+            groupCommit.onResponded();
         }
     }
 
     /** Whether the flush may be delayed, so that the pending effects share an fsync with later ones. */
-    private boolean mayWait(boolean isBusy) {
-        if (effects.areAllPatient() && confirmations.count() == 0) {
+    private boolean mayDelayFlush(boolean isBusy) {
+        if (effects.areAllDeferrable() && confirmations.count() == 0) {
             if (!isWriteScheduled) {
                 isWriteScheduled = true;
-                loop.schedule(PATIENCE_MS, this::writePatient);
+                loop.schedule(LAZY_FLUSH_DELAY_MS, this::flushLazyEffects);
             }
             return true;
         }
-        if (!isBusy && effects.isAnyUrgent() && gathering.isWorthwhile()) {
+        if (!isBusy && effects.isAnyUrgent() && groupCommit.shouldDelay()) {
             // The event loop reads the sockets before it runs this task.
             loop.schedule(0, () -> {});
             return true;
@@ -150,9 +150,9 @@ final class DutyCycle {
         return false;
     }
 
-    private void writePatient() {
+    private void flushLazyEffects() {
         isWriteScheduled = false;
-        journal.flush(effects.takeDemand());
+        journal.flush(effects.takeRequiredLevel());
     }
 
     /** Expires the sequences of producers whose clients were lost too long ago to resume. */

@@ -1,18 +1,18 @@
 package io.epona.broker.core;
 
 import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.destination.DestinationCensus;
+import io.epona.broker.destination.DestinationHeapEstimator;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.session.Connections;
+import io.epona.broker.session.ConnectionRegistry;
 
 /**
  * Counts everything that is charged to the heap budget. Delivery traces and XA outcomes have their own bounds. Event
  * loop only.
  */
-record HeapCensus(BrokerState state, Connections connections) implements HeapBudget.Census {
+record HeapCensus(BrokerState state, ConnectionRegistry connections) implements HeapBudget.Census {
     @Override
     public void count(HeapBudget.Tally tally) {
-        DestinationCensus.count(state.destinations(), tally);
+        DestinationHeapEstimator.count(state.destinations(), tally);
         connections.count(tally);
         state.large().count(tally);
         state.branches().count(tally);

@@ -1,44 +1,44 @@
 package io.epona.broker.core;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.index.IndexedLog;
-import io.epona.broker.recovery.Checkpoints;
-import io.epona.broker.recovery.Reclaim;
+import io.epona.broker.recovery.Checkpointer;
+import io.epona.broker.recovery.LogCompactor;
 
 /** Indexes, compacts and checkpoints the journal, a bounded amount in each duty cycle. Event loop only. */
 final class JournalMaintenance {
     private static final int UPKEEP_PAUSE_MS = 1;
 
     private final CoreSettings settings;
-    private final BrokerLoop loop;
+    private final BrokerEventLoop loop;
     private final IndexedLog log;
-    private final Reclaim reclaim;
-    private final Checkpoints checkpoints;
-    private final FormerHolders formerHolders;
+    private final LogCompactor compactor;
+    private final Checkpointer checkpoints;
+    private final RestartGracePeriod gracePeriod;
     private boolean isUpkeepScheduled;
 
     JournalMaintenance(
             CoreSettings settings,
-            BrokerLoop loop,
+            BrokerEventLoop loop,
             IndexedLog log,
-            Reclaim reclaim,
-            Checkpoints checkpoints,
-            FormerHolders formerHolders) {
+            LogCompactor compactor,
+            Checkpointer checkpoints,
+            RestartGracePeriod gracePeriod) {
         this.settings = settings;
         this.loop = loop;
         this.log = log;
-        this.reclaim = reclaim;
+        this.compactor = compactor;
         this.checkpoints = checkpoints;
-        this.formerHolders = formerHolders;
+        this.gracePeriod = gracePeriod;
     }
 
     void step() {
-        if (!settings.isDurable() || formerHolders.areAwaited()) {
+        if (!settings.isDurable() || gracePeriod.isActive()) {
             return;
         }
         log.endCycle();
-        boolean isReclaimDue = reclaim.step();
+        boolean isReclaimDue = compactor.step();
         boolean isCheckpointDue = checkpoints.step();
         if ((isReclaimDue || isCheckpointDue) && !isUpkeepScheduled) {
             isUpkeepScheduled = true;

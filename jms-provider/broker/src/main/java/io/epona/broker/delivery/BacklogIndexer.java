@@ -1,10 +1,10 @@
 package io.epona.broker.delivery;
 
 import io.epona.broker.destination.BacklogIndex;
-import io.epona.broker.destination.Backlogs;
+import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
-public final class BacklogIndexer implements BacklogIndex.Source {
+public final class BacklogIndexer implements BacklogIndex.BacklogMessageSource {
     /**
      * A burst of over a thousand messages per millisecond takes message numbers up to about this far ahead of the
      * clock.
@@ -31,17 +31,17 @@ public final class BacklogIndexer implements BacklogIndex.Source {
     private static final int NEW_ENTRY_LIMIT = 50_000;
 
     private final Queue<BacklogIndex> pending;
-    private final Deliveries deliveries;
-    private final Publisher publisher;
+    private final DeliveryScheduler deliveries;
+    private final MessagePublisher publisher;
     private final EffectWriter effects;
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList removed = new LongArrayList();
-    private final EntryVisitor onReplaced = this::replace;
+    private final QueueEntryVisitor onReplaced = this::replace;
     private boolean isInFlightRemoved;
 
     public BacklogIndexer(
-            Backlogs backlogs, Deliveries deliveries, Publisher publisher, EffectWriter effects, EpochClock clock) {
+            BacklogIndexRegistry backlogs, DeliveryScheduler deliveries, MessagePublisher publisher, EffectWriter effects, EpochClock clock) {
         this.pending = backlogs.toCatchUp();
         this.deliveries = deliveries;
         this.publisher = publisher;
@@ -72,7 +72,7 @@ public final class BacklogIndexer implements BacklogIndex.Source {
         if (!removed.isEmpty()) {
             // If the record is lost, the messages are replaced again after the restart. For an in-flight message,
             // however, it also stands in for the acknowledgement, which writes no record of its own.
-            effects.need(isInFlightRemoved ? effects.usualLevel() : Durability.OS)
+            effects.require(isInFlightRemoved ? effects.defaultLevel() : Durability.OS)
                     .run(() -> deliveries.removal().record(index.queue(), removed, true));
         }
         return scanned;
@@ -82,20 +82,20 @@ public final class BacklogIndexer implements BacklogIndex.Source {
      * An in-flight message is also removed from the journal at once. Otherwise: 1. The newer message is consumed. 2.
      * The broker restarts, and finds only the older one. 3. A consumer receives the stale value last.
      */
-    private void replace(EntryChunk chunk, int index) {
+    private void replace(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
         if (chunk.isInFlight(index)) {
             isInFlightRemoved |=
                     deliveries.removal().moveToMemory(queue, chunk, index, deliveries.stored(chunk, index), removed);
         } else {
-            deliveries.traffic().history().onLeft(queue, chunk.number(index), "replaced by a newer value");
+            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "replaced by a newer value");
             deliveries.remove(queue, chunk, index, removed);
-            deliveries.traffic().onTaken(queue, 1);
+            deliveries.statistics().onTaken(queue, 1);
         }
     }
 
     @Override
-    public EncodedMessage read(EntryChunk chunk, int index) {
+    public EncodedMessage read(QueueEntryChunk chunk, int index) {
         StoredMessage message = deliveries.stored(chunk, index);
         encoded.wrap(message.buffer(), message.offset(), message.length());
         return encoded;

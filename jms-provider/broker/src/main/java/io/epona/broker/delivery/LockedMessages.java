@@ -1,7 +1,7 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
@@ -14,13 +14,13 @@ import java.util.Arrays;
 public final class LockedMessages {
     private static final int INITIAL_CAPACITY = 8;
 
-    private EntryChunk[] chunks = new EntryChunk[INITIAL_CAPACITY];
+    private QueueEntryChunk[] chunks = new QueueEntryChunk[INITIAL_CAPACITY];
     private int[] handles = new int[INITIAL_CAPACITY];
     private int count;
     /** The message numbers; built on the first lookup. */
     private LongHashSet numbers;
 
-    public void add(EntryChunk chunk, int index) {
+    public void add(QueueEntryChunk chunk, int index) {
         if (count == handles.length) {
             chunks = Arrays.copyOf(chunks, count * 2);
             handles = Arrays.copyOf(handles, count * 2);
@@ -47,7 +47,7 @@ public final class LockedMessages {
     }
 
     /** Visits the messages in the order in which they were consumed. */
-    public void forEach(EntryVisitor visitor) {
+    public void forEach(QueueEntryVisitor visitor) {
         for (int i = 0; i < count; i++) {
             visitor.onEntry(chunks[i], chunks[i].resolve(handles[i]));
         }
@@ -57,7 +57,7 @@ public final class LockedMessages {
     public LongArrayList durableNumbers() {
         LongArrayList durable = new LongArrayList();
         forEach((chunk, index) -> {
-            if (Removal.isRecorded(MessageQueue.of(chunk), chunk, index)) {
+            if (MessageRemover.isRecorded(MessageQueue.of(chunk), chunk, index)) {
                 durable.addLong(chunk.number(index));
             }
         });

@@ -1,24 +1,24 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.index.Sieve;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryFilter;
+import io.epona.broker.index.IndexPrefilter;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.ScanBudget;
-import io.epona.broker.selector.Selector;
+import io.epona.broker.selector.MessageSelector;
 
 /** Filters queue entries with a JMS message selector. */
-record SelectorFilter(Selector selector, Sieve sieve, MessageReader message) implements EntryFilter {
+record SelectorFilter(MessageSelector selector, IndexPrefilter sieve, QueuedMessageReader message) implements QueueEntryFilter {
     /** A long selector costs as much as many short ones. */
     private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
 
     @Override
-    public boolean matches(EntryChunk chunk, int index) {
+    public boolean matches(QueueEntryChunk chunk, int index) {
         return message.read(chunk, index) && selector.matches(message.buffer(), message.offset(), message.length());
     }
 
     @Override
-    public boolean mayMatch(EntryChunk chunk, int index, ScanBudget budget) {
-        return sieve.lets(chunk.position(index), chunk.length(index), budget);
+    public boolean mayMatch(QueueEntryChunk chunk, int index, ScanBudget budget) {
+        return sieve.mayMatch(chunk.position(index), chunk.length(index), budget);
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.epona.broker.destination;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryObserver;
-import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryObserver;
+import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueName;
@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sorts the messages of one queue into {@link Backlog}s, and finds those that newer last values replace. The index
+ * Sorts the messages of one queue into {@link DestinationBacklog}s, and finds those that newer last values replace. The index
  * observes the queue itself, so it does not matter how a message was added or removed. It is not persisted, but rebuilt
  * from the queue after a restart or a change of settings.
  *
  * <p>Queue callbacks only update counters and record pending work. Messages are read in {@link #catchUp}, which runs at
  * the end of the duty cycle, when nothing else uses the journal. Event loop only.
  */
-public final class BacklogIndex implements EntryObserver {
+public final class BacklogIndex implements QueueEntryObserver {
     /** This many empty backlogs of a wildcard subscription are always tolerated. */
     private static final int SPARE_BACKLOGS = 64;
 
@@ -35,16 +35,16 @@ public final class BacklogIndex implements EntryObserver {
 
     private static final long NONE = 0;
 
-    private final Backlogs registry;
+    private final BacklogIndexRegistry registry;
     private final MessageQueue queue;
     private final ObservedQueue entries;
     private final boolean isKeyed;
     /** The only backlog; null in a wildcard subscription. */
-    private final Backlog whole;
+    private final DestinationBacklog whole;
     /** A wildcard subscription's backlogs by topic. Those of topics without rules stay empty. */
-    private final Map<String, Backlog> byTopic = new HashMap<>();
+    private final Map<String, DestinationBacklog> byTopic = new HashMap<>();
     /** A wildcard subscription's backlogs by message number, for topics with rules. */
-    private final Long2ObjectHashMap<Backlog> byNumber = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<DestinationBacklog> byNumber = new Long2ObjectHashMap<>();
     /**
      * Arrival times of delayed messages. Any other message arrived at its number, which tracks the clock in
      * microseconds.
@@ -57,7 +57,7 @@ public final class BacklogIndex implements EntryObserver {
     /** Delayed messages that have become ready: pairs of number and due time. */
     private final LongArrayQueue due;
 
-    private final EntryVisitor scanner = this::scan;
+    private final QueueEntryVisitor scanner = this::scan;
     /** Upper bounds of what has not been scanned. */
     private long unscannedCount;
 
@@ -74,9 +74,9 @@ public final class BacklogIndex implements EntryObserver {
     private long formerDueMs;
 
     /** What the index needs from the rest of the broker. */
-    public interface Source {
+    public interface BacklogMessageSource {
         /** Reads a queued message. The result is valid until the journal is used again. */
-        EncodedMessage read(EntryChunk chunk, int index);
+        EncodedMessage read(QueueEntryChunk chunk, int index);
 
         /** The arrival time of a message that has just become ready after being delayed until this time. */
         long arrivalOnRelease(long dueMs);
@@ -91,7 +91,7 @@ public final class BacklogIndex implements EntryObserver {
      * @param rules null for a wildcard subscription, whose topics have their own
      * @param isKeyed whether any message may be replaced by a newer last value
      */
-    BacklogIndex(Backlogs registry, MessageQueue queue, BacklogRules rules, boolean isKeyed) {
+    BacklogIndex(BacklogIndexRegistry registry, MessageQueue queue, BacklogRules rules, boolean isKeyed) {
         // Carry over the state that cannot be rebuilt from the queue.
         BacklogIndex former = of(queue);
         this.arrivalsUs = former == null ? new Long2LongHashMap(NONE) : former.arrivalsUs;
@@ -104,7 +104,7 @@ public final class BacklogIndex implements EntryObserver {
         QueueName name = queue.fullName();
         this.whole = rules == null
                 ? null
-                : new Backlog(this, new QueueName(name.destination(), name.isTopic(), "", ""), rules);
+                : new DestinationBacklog(this, new QueueName(name.destination(), name.isTopic(), "", ""), rules);
         this.entries = new ObservedQueue(queue, this);
         unscannedCount = queue.messageCount();
         unscannedBytes = queue.byteCount();
@@ -168,19 +168,19 @@ public final class BacklogIndex implements EntryObserver {
     }
 
     /** The backlog of a destination; null if a wildcard subscription has none for it. */
-    Backlog backlog(String destination) {
+    DestinationBacklog backlog(String destination) {
         return whole == null ? byTopic.get(destination) : whole;
     }
 
     /** An upper bound of the number of a destination's messages in the queue. */
     long messageCount(String destination) {
-        Backlog backlog = backlog(destination);
+        DestinationBacklog backlog = backlog(destination);
         return whole != null ? queue.messageCount() : unscannedCount + (backlog == null ? 0 : backlog.messageCount());
     }
 
     /** An upper bound of their total size. */
     long byteCount(String destination) {
-        Backlog backlog = backlog(destination);
+        DestinationBacklog backlog = backlog(destination);
         return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
     }
 
@@ -188,7 +188,7 @@ public final class BacklogIndex implements EntryObserver {
         return Math.max(number, arrivalsUs.get(number));
     }
 
-    private Backlog backlogOf(long number) {
+    private DestinationBacklog backlogOf(long number) {
         return whole == null ? byNumber.get(number) : whole;
     }
 
@@ -208,9 +208,9 @@ public final class BacklogIndex implements EntryObserver {
     }
 
     @Override
-    public void beforeChange(EntryChunk chunk, int index) {
+    public void beforeChange(QueueEntryChunk chunk, int index) {
         formerDueMs = isNotYetDue(chunk, index) ? chunk.dueMs(index) : 0;
-        Backlog backlog = backlogOf(chunk.number(index));
+        DestinationBacklog backlog = backlogOf(chunk.number(index));
         if (backlog != null) {
             wasCandidate = backlog.isCandidate(chunk, index);
             backlog.count(chunk, index, -1);
@@ -218,9 +218,9 @@ public final class BacklogIndex implements EntryObserver {
     }
 
     @Override
-    public void afterChange(EntryChunk chunk, int index) {
+    public void afterChange(QueueEntryChunk chunk, int index) {
         long number = chunk.number(index);
-        Backlog backlog = backlogOf(number);
+        DestinationBacklog backlog = backlogOf(number);
         if (chunk.isGone(index)) {
             byNumber.remove(number);
             arrivalsUs.remove(number);
@@ -246,11 +246,11 @@ public final class BacklogIndex implements EntryObserver {
     }
 
     /** Whether a message waits for its first delivery, as opposed to a redelivery. */
-    private static boolean isNotYetDue(EntryChunk chunk, int index) {
+    private static boolean isNotYetDue(QueueEntryChunk chunk, int index) {
         return chunk.dueMs(index) != 0 && chunk.deliveryCount(index) == 0;
     }
 
-    private void noteIfReturned(EntryChunk chunk, int index) {
+    private void noteIfReturned(QueueEntryChunk chunk, int index) {
         if (!chunk.isInFlight(index) && superseded.contains(chunk.number(index))) {
             replaced.addLong(chunk.number(index));
             markPending();
@@ -272,7 +272,7 @@ public final class BacklogIndex implements EntryObserver {
      *     requeued
      * @return how many entries were scanned
      */
-    public int catchUp(int limit, EntryVisitor onReplaced) {
+    public int catchUp(int limit, QueueEntryVisitor onReplaced) {
         while (!due.isEmpty()) {
             release(due.removeLong(), due.removeLong());
         }
@@ -302,20 +302,20 @@ public final class BacklogIndex implements EntryObserver {
         if (!entries.find(number)) {
             return;
         }
-        EntryChunk chunk = entries.chunk();
+        QueueEntryChunk chunk = entries.chunk();
         int index = entries.index();
         // A rescheduled message is released and delayed again, so it cannot have arrived before that.
         arrivalsUs.put(number, Math.max(arrivalUs(number), registry.source().arrivalOnRelease(dueMs)));
-        Backlog backlog = backlogOf(number);
+        DestinationBacklog backlog = backlogOf(number);
         if (backlog != null && !isNotYetDue(chunk, index)) {
             admit(backlog, chunk, index, isKeyed ? registry.source().read(chunk, index) : null);
         }
     }
 
-    private void scan(EntryChunk chunk, int index) {
+    private void scan(QueueEntryChunk chunk, int index) {
         noteIfReturned(chunk, index);
         EncodedMessage message = isKeyed || whole == null ? registry.source().read(chunk, index) : null;
-        Backlog backlog = whole == null ? backlogOfTopic(message.text(Part.DESTINATION)) : whole;
+        DestinationBacklog backlog = whole == null ? backlogOfTopic(message.text(MessagePart.DESTINATION)) : whole;
         if (whole == null && !backlog.rules().isAny()) {
             return;
         } else if (whole == null) {
@@ -332,20 +332,20 @@ public final class BacklogIndex implements EntryObserver {
         }
     }
 
-    private Backlog backlogOfTopic(String topic) {
-        Backlog backlog = byTopic.get(topic);
+    private DestinationBacklog backlogOfTopic(String topic) {
+        DestinationBacklog backlog = byTopic.get(topic);
         if (backlog == null) {
             if (byTopic.size() > 2 * byNumber.size() + SPARE_BACKLOGS) {
                 byTopic.values().removeIf(each -> each.messageCount() == 0);
             }
-            backlog = new Backlog(this, QueueName.ofTopic(topic), registry.rules(topic, true));
+            backlog = new DestinationBacklog(this, QueueName.ofTopic(topic), registry.rules(topic, true));
             byTopic.put(topic, backlog);
         }
         return backlog;
     }
 
     /** Adds a due message to its backlog's arrival order and last-value table. */
-    private void admit(Backlog backlog, EntryChunk chunk, int index, EncodedMessage message) {
+    private void admit(DestinationBacklog backlog, QueueEntryChunk chunk, int index, EncodedMessage message) {
         long number = chunk.number(index);
         backlog.offer(chunk, index);
         registry.awaitTrim(backlog);
@@ -363,7 +363,7 @@ public final class BacklogIndex implements EntryObserver {
      * changed. A scan that needs no keys or topics defers this until the message is the oldest, so that a restart does
      * not read all of a deep queue.
      */
-    public boolean correctArrival(EntryChunk chunk, int index) {
+    public boolean correctArrival(QueueEntryChunk chunk, int index) {
         long number = chunk.number(index);
         boolean isCorrected = number <= lastUnreadNumber
                 && learnArrival(number, registry.source().read(chunk, index));

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RefusedException;
+import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
@@ -22,10 +22,10 @@ public final class DeadLetterRoutes {
     private static final List<String> LIMIT_KEYS =
             List.of("atLimit", "deadLetterQueue", "maxMessages", "maxBytes", "maxAgeMs");
 
-    private final Policies policies;
+    private final DestinationPolicies policies;
     private final DestinationSettings settings;
 
-    public DeadLetterRoutes(Policies policies) {
+    public DeadLetterRoutes(DestinationPolicies policies) {
         this.policies = policies;
         this.settings = policies.settings();
     }
@@ -81,10 +81,10 @@ public final class DeadLetterRoutes {
     }
 
     /** Rejects a name that no dead-letter or expiry queue can have. */
-    public static void checkName(String name) throws RefusedException {
-        DestinationName.check(name);
+    public static void checkName(String name) throws RejectedException {
+        DestinationNameValidator.check(name);
         if (name.startsWith(Protocol.TEMPORARY_PREFIX)) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION, "dead-letter or expiry queue must not be temporary: name=" + name);
         }
     }
@@ -93,7 +93,7 @@ public final class DeadLetterRoutes {
         try {
             checkName(name);
             return true;
-        } catch (RefusedException e) {
+        } catch (RejectedException e) {
             return false;
         }
     }

@@ -3,7 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.Recorded;
+import io.epona.broker.store.JournaledState;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayDeque;
@@ -15,27 +15,27 @@ import java.util.function.Consumer;
 
 /**
  * Writes the journal records that create queues, topics and durable subscriptions, and rewrites them for checkpoints
- * and compaction. It reads the tables of {@link Destinations} and never changes them.
+ * and compaction. It reads the tables of {@link DestinationRegistry} and never changes them.
  */
-final class DestinationRecords implements Recorded {
-    private final Policies policies;
+final class DestinationRecords implements JournaledState {
+    private final DestinationPolicies policies;
     private final Map<String, MessageQueue> queues;
     private final Int2ObjectHashMap<MessageQueue> queuesByNumber;
-    private final Topics topics;
+    private final TopicRegistry topics;
     private final Map<SubscriptionKey, DurableSubscription> subscriptions;
     /** The position of the latest creation record of each queue, topic and subscription, by number. */
     private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
 
-    /** Records to rewrite because they lie before {@link #repeatedBefore}, where the journal will be truncated. */
-    private final Queue<Consumer<EffectWriter>> repetitions = new ArrayDeque<>();
+    /** Records to rewrite because they lie before {@link #rewriteBefore}, where the journal will be truncated. */
+    private final Queue<Consumer<EffectWriter>> rewrites = new ArrayDeque<>();
 
-    private long repeatedBefore;
+    private long rewriteBefore;
 
     DestinationRecords(
-            Policies policies,
+            DestinationPolicies policies,
             Map<String, MessageQueue> queues,
             Int2ObjectHashMap<MessageQueue> queuesByNumber,
-            Topics topics,
+            TopicRegistry topics,
             Map<SubscriptionKey, DurableSubscription> subscriptions) {
         this.policies = policies;
         this.queues = queues;
@@ -79,7 +79,7 @@ final class DestinationRecords implements Recorded {
 
     private static void write(DurableSubscription subscription, EffectWriter to) {
         SubscriptionKey key = subscription.key();
-        Terms terms = subscription.terms();
+        SubscriptionDefinition terms = subscription.terms();
         to.subscriptionCreated(new EffectWriter.SubscriptionFields(
                 subscription.queue().number(),
                 terms.topic().number(),
@@ -87,12 +87,12 @@ final class DestinationRecords implements Recorded {
                 terms.isNoLocal(),
                 key.clientId(),
                 key.name(),
-                Selectors.text(terms.selector())));
+                SelectorTextParser.text(terms.selector())));
     }
 
     /** The records of all queues, topics and subscriptions. A topic precedes its subscriptions. */
     @Override
-    public List<Consumer<EffectWriter>> statements() {
+    public List<Consumer<EffectWriter>> checkpointSteps() {
         List<Consumer<EffectWriter>> statements = new ArrayList<>();
         queues.values()
                 .forEach(queue -> statements.add(to -> {
@@ -110,17 +110,17 @@ final class DestinationRecords implements Recorded {
 
     /** Subscriptions are written after their topics, which recovery from this position must read first. */
     @Override
-    public boolean recordAgain(long position, EffectWriter to, int limit) {
-        if (position != repeatedBefore) {
+    public boolean rewriteBefore(long position, EffectWriter to, int limit) {
+        if (position != rewriteBefore) {
             // Build the list once: there may be very many destinations, and each step would scan nearly all.
-            repeatedBefore = position;
-            repetitions.clear();
-            listRepetitions(position);
+            rewriteBefore = position;
+            rewrites.clear();
+            listRewrites(position);
         }
-        for (int i = 0; i < limit && !repetitions.isEmpty(); i++) {
-            repetitions.poll().accept(to);
+        for (int i = 0; i < limit && !rewrites.isEmpty(); i++) {
+            rewrites.poll().accept(to);
         }
-        return repetitions.isEmpty();
+        return rewrites.isEmpty();
     }
 
     @Override
@@ -129,19 +129,19 @@ final class DestinationRecords implements Recorded {
         return 64L * recordedAt.size();
     }
 
-    private void listRepetitions(long position) {
+    private void listRewrites(long position) {
         // Scan the position table, which is contiguous in memory, and not thousands of queue objects.
         recordedAt.forEachLong((number, recordedPosition) -> {
             MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
             if (queue != null && !queue.fullName().isTopic()) {
-                repeat(queue.number(), to -> record(queue, to));
+                scheduleRewrite(queue.number(), to -> record(queue, to));
             }
         });
         topics.all().stream()
                 .filter(topic -> recordedAt.get(topic.number()) < position)
-                .forEach(topic -> repeat(topic.number(), to -> record(topic, to)));
+                .forEach(topic -> scheduleRewrite(topic.number(), to -> record(topic, to)));
         // List the subscriptions only after the topics are written: there may be new ones by then.
-        repetitions.add(to -> listSubscriptions(position));
+        rewrites.add(to -> listSubscriptions(position));
     }
 
     private void listSubscriptions(long position) {
@@ -149,14 +149,14 @@ final class DestinationRecords implements Recorded {
             int number = subscription.queue().number();
             long from = Math.max(position, recordedAt.get(subscription.topic().number()));
             if (recordedAt.get(number) < from) {
-                repeat(number, to -> record(subscription, to));
+                scheduleRewrite(number, to -> record(subscription, to));
             }
         }
     }
 
     /** A record is not rewritten if its destination or subscription is deleted in the meantime. */
-    private void repeat(int number, Consumer<EffectWriter> statement) {
-        repetitions.add(to -> {
+    private void scheduleRewrite(int number, Consumer<EffectWriter> statement) {
+        rewrites.add(to -> {
             if (recordedAt.containsKey(number)) {
                 statement.accept(to);
             }

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RefusedException;
+import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -25,9 +25,9 @@ public final class TemporaryDestinations {
     private static final int NO_NUMBER = 0;
 
     private final Function<String, MessageQueue> newQueue;
-    private final Map<String, Temporary> queues = new HashMap<>();
-    private final Map<String, Temporary> topics = new HashMap<>();
-    private final List<Temporary> orphans = new ArrayList<>();
+    private final Map<String, OwnedTemporaryDestination> queues = new HashMap<>();
+    private final Map<String, OwnedTemporaryDestination> topics = new HashMap<>();
+    private final List<OwnedTemporaryDestination> orphans = new ArrayList<>();
     /** Names deleted while owners are awaited, so that a send does not recreate them. */
     private final Set<String> ended = new HashSet<>();
 
@@ -47,11 +47,11 @@ public final class TemporaryDestinations {
     }
 
     /** Stops waiting for owners. Removes and returns the destinations that have none. */
-    public List<Temporary> endAwait() {
+    public List<OwnedTemporaryDestination> endAwait() {
         isAwaitingOwners = false;
         ended.clear();
-        List<Temporary> abandoned = new ArrayList<>();
-        for (Temporary orphan : orphans) {
+        List<OwnedTemporaryDestination> abandoned = new ArrayList<>();
+        for (OwnedTemporaryDestination orphan : orphans) {
             if (orphan.owner() == null && mapFor(orphan.isQueue()).remove(orphan.name(), orphan)) {
                 abandoned.add(orphan);
             }
@@ -60,73 +60,73 @@ public final class TemporaryDestinations {
         return abandoned;
     }
 
-    private Map<String, Temporary> mapFor(boolean isQueue) {
+    private Map<String, OwnedTemporaryDestination> mapFor(boolean isQueue) {
         return isQueue ? queues : topics;
     }
 
-    void forEach(Consumer<Temporary> visitor) {
+    void forEach(Consumer<OwnedTemporaryDestination> visitor) {
         queues.values().forEach(visitor);
         topics.values().forEach(visitor);
     }
 
     /** The destination of this name, or null. */
-    public Temporary find(String name, boolean isQueue) {
+    public OwnedTemporaryDestination find(String name, boolean isQueue) {
         return mapFor(isQueue).get(name);
     }
 
     /** Resolves the destination of a send, creating it while its owner may still reconnect. */
-    public Temporary require(String name, boolean isQueue) throws RefusedException {
-        Temporary known = find(name, isQueue);
+    public OwnedTemporaryDestination require(String name, boolean isQueue) throws RejectedException {
+        OwnedTemporaryDestination known = find(name, isQueue);
         if (known == null && isAwaitingOwners && orphans.size() < ORPHAN_LIMIT && !ended.contains(name)) {
             known = add(name, isQueue);
             orphans.add(known);
         }
         if (known == null) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION, "temporary destination does not exist: " + describe(name, isQueue));
         }
         return known;
     }
 
     /** Rejects any client but the owner of a temporary destination. Other destinations have no owner. */
-    public void checkOwner(Sender client, String name, boolean isQueue) throws RefusedException {
+    public void checkOwner(SenderIdentity client, String name, boolean isQueue) throws RejectedException {
         if (isTemporary(name)) {
-            Temporary known = find(name, isQueue);
+            OwnedTemporaryDestination known = find(name, isQueue);
             if (known == null || known.owner() != client) {
                 String problem = known == null ? "does not exist: " : "belongs to another connection: ";
-                throw new RefusedException(
+                throw new RejectedException(
                         ErrorCode.INVALID_DESTINATION, "temporary destination " + problem + describe(name, isQueue));
             }
         }
     }
 
     /** Creates a temporary destination, or returns it to its reconnected owner. */
-    public Temporary create(Sender owner, String name, boolean isQueue) throws RefusedException {
+    public OwnedTemporaryDestination create(SenderIdentity owner, String name, boolean isQueue) throws RejectedException {
         if (!isTemporary(name)) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "name of a temporary destination must begin with " + Protocol.TEMPORARY_PREFIX + ": "
                             + describe(name, isQueue));
         }
-        Temporary known = find(name, isQueue);
+        OwnedTemporaryDestination known = find(name, isQueue);
         if (known == null) {
             known = add(name, isQueue);
         } else if (known.owner() != null && known.owner() != owner) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION, "temporary destination belongs to another connection: " + describe(name, isQueue));
         }
         known.setOwner(owner);
         return known;
     }
 
-    private Temporary add(String name, boolean isQueue) {
-        Temporary added = isQueue ? new Temporary(newQueue.apply(name)) : new Temporary(new Topic(NO_NUMBER, name));
+    private OwnedTemporaryDestination add(String name, boolean isQueue) {
+        OwnedTemporaryDestination added = isQueue ? new OwnedTemporaryDestination(newQueue.apply(name)) : new OwnedTemporaryDestination(new Topic(NO_NUMBER, name));
         mapFor(isQueue).put(name, added);
         return added;
     }
 
     /** Removes a deleted temporary destination. */
-    public void remove(Temporary temporary) {
+    public void remove(OwnedTemporaryDestination temporary) {
         mapFor(temporary.isQueue()).remove(temporary.name(), temporary);
         if (isAwaitingOwners) {
             ended.add(temporary.name());

@@ -24,7 +24,7 @@ public final class Topic {
     /** Direct subscriptions, without wildcard subscriptions. */
     private final List<MessageQueue> own = new ArrayList<>(1);
 
-    private final Map<MessageQueue, Admission> admissions = new IdentityHashMap<>();
+    private final Map<MessageQueue, SubscriptionFilter> admissions = new IdentityHashMap<>();
     /** The topics that this wildcard matches; empty for a plain topic. */
     private final List<Topic> matching = new ArrayList<>();
 
@@ -54,11 +54,11 @@ public final class Topic {
     }
 
     /** Adds this wildcard's subscriptions to another topic if it matches. */
-    void spreadTo(Topic other) {
+    void extendTo(Topic other) {
         if (matches(other.name)) {
             matching.add(other);
             subscriptions.forEach(
-                    subscription -> other.join(subscription, admissions.getOrDefault(subscription, Admission.ALL)));
+                    subscription -> other.join(subscription, admissions.getOrDefault(subscription, SubscriptionFilter.ALL)));
         }
     }
 
@@ -67,13 +67,13 @@ public final class Topic {
         matching.remove(other);
     }
 
-    public void add(MessageQueue subscription, Admission admission) {
+    public void add(MessageQueue subscription, SubscriptionFilter admission) {
         own.add(subscription);
         join(subscription, admission);
         matching.forEach(topic -> topic.join(subscription, admission));
     }
 
-    private void join(MessageQueue subscription, Admission admission) {
+    private void join(MessageQueue subscription, SubscriptionFilter admission) {
         subscriptions.add(subscription);
         if (!admission.isAll()) {
             admissions.put(subscription, admission);
@@ -85,14 +85,14 @@ public final class Topic {
      *
      * @return the filter to restore then
      */
-    public Admission withhold(MessageQueue subscription) {
-        Admission admission = admissions.getOrDefault(subscription, Admission.ALL);
-        admissions.put(subscription, Admission.LATER);
+    public SubscriptionFilter withhold(MessageQueue subscription) {
+        SubscriptionFilter admission = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
+        admissions.put(subscription, SubscriptionFilter.LATER);
         return admission;
     }
 
     /** Resumes routing live messages to a subscription. */
-    public void admit(MessageQueue subscription, Admission admission) {
+    public void admit(MessageQueue subscription, SubscriptionFilter admission) {
         admissions.remove(subscription);
         if (!admission.isAll()) {
             admissions.put(subscription, admission);
@@ -101,11 +101,11 @@ public final class Topic {
 
     public void remove(MessageQueue subscription) {
         own.remove(subscription);
-        lose(subscription);
-        matching.forEach(topic -> topic.lose(subscription));
+        detach(subscription);
+        matching.forEach(topic -> topic.detach(subscription));
     }
 
-    private void lose(MessageQueue subscription) {
+    private void detach(MessageQueue subscription) {
         subscriptions.remove(subscription);
         admissions.remove(subscription);
     }
@@ -144,7 +144,7 @@ public final class Topic {
         return subscriptions;
     }
 
-    Map<MessageQueue, Admission> admissions() {
+    Map<MessageQueue, SubscriptionFilter> admissions() {
         return admissions;
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.session.Connection;
+import io.epona.broker.session.BrokerConnection;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
@@ -12,5 +12,5 @@ public interface RequestHandler {
      * @param header the header of the frame, which starts at the offset
      * @return false if the frame belongs to another handler
      */
-    boolean handle(Connection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset);
+    boolean handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset);
 }

@@ -2,7 +2,7 @@ package io.epona.broker.index;
 
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.protocol.WaitTimeouts;
 import java.io.Closeable;
 import java.io.IOException;
@@ -24,10 +24,10 @@ final class IndexThread implements Closeable {
     private static final long IDLE_S = 5;
     private static final long CLOSE_TIMEOUT_S = 5;
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final ThreadPoolExecutor executor;
 
-    IndexThread(Disk disk) {
+    IndexThread(StorageDirectory disk) {
         this.disk = disk;
         executor = new ThreadPoolExecutor(1, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread thread = new Thread(task, "epona-index");
@@ -51,7 +51,7 @@ final class IndexThread implements Closeable {
      * @param segments all finished segments
      * @param onDone receives the indexed properties of each segment, on the index thread
      */
-    void survey(List<SegmentRecords> segments, Consumer<Map<JournalSegment, List<String>>> onDone) {
+    void listIndexes(List<SegmentRecords> segments, Consumer<Map<JournalSegment, List<String>>> onDone) {
         execute(() -> {
             Map<JournalSegment, List<String>> found = new HashMap<>();
             try {
@@ -61,7 +61,7 @@ final class IndexThread implements Closeable {
                 IOException last = null;
                 for (SegmentRecords segment : segments) {
                     String name = segment.segment().file();
-                    IOException cause = files.remove(SegmentIndex.fileName(name)) ? survey(segment, found) : null;
+                    IOException cause = files.remove(SegmentIndex.fileName(name)) ? listIndexes(segment, found) : null;
                     last = cause == null ? last : cause;
                     unusableCount += cause == null ? 0 : 1;
                 }
@@ -82,7 +82,7 @@ final class IndexThread implements Closeable {
     }
 
     /** Returns why the index of a segment cannot be used; null if it can. */
-    private IOException survey(SegmentRecords segment, Map<JournalSegment, List<String>> found) {
+    private IOException listIndexes(SegmentRecords segment, Map<JournalSegment, List<String>> found) {
         try (SegmentIndex index = SegmentIndex.open(disk, segment.segment().file(), segment)) {
             found.put(segment.segment(), index.properties());
             return null;

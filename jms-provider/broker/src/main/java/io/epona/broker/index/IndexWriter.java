@@ -2,7 +2,7 @@ package io.epona.broker.index;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.RecordView;
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.io.IOException;
@@ -20,24 +20,24 @@ final class IndexWriter {
     /** A full table takes 1 MiB of memory and less than 10 ms to sort. */
     private static final int ENTRIES_PER_TABLE = 128 * 1024;
 
-    private static final int RECORDS_PER_LOOK = 64;
+    private static final int RECORDS_PER_THROTTLE_CHECK = 64;
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int REST_FACTOR = 7;
 
-    private final Disk disk;
+    private final StorageDirectory disk;
     private final SegmentRecords records;
     private final List<String> properties;
-    private final RecordKeys keys;
+    private final RecordIndexKeys keys;
     private final long[] entries = new long[ENTRIES_PER_TABLE];
     private int count;
     private long offset;
     private long turnBeganNs = System.nanoTime();
 
-    private IndexWriter(Disk disk, SegmentRecords records, List<String> properties) {
+    private IndexWriter(StorageDirectory disk, SegmentRecords records, List<String> properties) {
         this.disk = disk;
         this.records = records;
         this.properties = properties;
-        this.keys = new RecordKeys(properties);
+        this.keys = new RecordIndexKeys(properties);
     }
 
     /**
@@ -45,7 +45,7 @@ final class IndexWriter {
      *
      * @throws IOException also if the segment was dropped in the meantime
      */
-    static void write(Disk disk, SegmentRecords records, List<String> properties) throws IOException {
+    static void write(StorageDirectory disk, SegmentRecords records, List<String> properties) throws IOException {
         new IndexWriter(disk, records, properties).write();
         disk.rename(
                 SegmentIndex.TEMPORARY_FILE,
@@ -58,8 +58,8 @@ final class IndexWriter {
             RecordView record = new RecordView();
             for (int i = 1; records.next(record); i++) {
                 add(file, record);
-                if (i % RECORDS_PER_LOOK == 0) {
-                    rest();
+                if (i % RECORDS_PER_THROTTLE_CHECK == 0) {
+                    throttle();
                 }
             }
             writeTable(file, keys.lastNumber());
@@ -85,7 +85,7 @@ final class IndexWriter {
         count = 0;
     }
 
-    private void rest() throws IOException {
+    private void throttle() throws IOException {
         long workedNs = System.nanoTime() - turnBeganNs;
         if (workedNs > TURN_NS) {
             LockSupport.parkNanos(REST_FACTOR * workedNs);

@@ -1,13 +1,13 @@
 package io.epona.broker.index;
 
-import io.epona.broker.agent.BrokerLoop;
-import io.epona.broker.index.SegmentIndex.Places;
-import io.epona.broker.selector.Selector;
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.index.SegmentIndex.IndexMatches;
+import io.epona.broker.selector.MessageSelector;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.disk.DirectoryDisk;
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.FileSystemDirectory;
+import io.epona.journal.disk.StorageDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,10 +29,10 @@ public final class IndexedLog implements Closeable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IndexedLog.class);
 
     /**
-     * Most logs that are consumed as they grow drop their segments within this time and need no index; {@link Patience}
+     * Most logs that are consumed as they grow drop their segments within this time and need no index; {@link IndexingDelay}
      * handles the others.
      */
-    private static final long PATIENCE_MS = 2_000;
+    private static final long INDEXING_DELAY_MS = 2_000;
 
     /** With space for fewer segments, an index would take disk space that messages need. */
     private static final int FREE_SEGMENTS = 4;
@@ -40,22 +40,22 @@ public final class IndexedLog implements Closeable {
     /** The active segment is reindexed once this fraction of a segment is not covered. */
     private static final int NEW_PARTS = 4;
 
-    /** A log is quiet if it grows by less than this fraction of a segment within {@link #PATIENCE_MS}. */
+    /** A log is quiet if it grows by less than this fraction of a segment within {@link #INDEXING_DELAY_MS}. */
     private static final int QUIET_PARTS = 64;
 
     private static final long UNKNOWN = -1;
 
     private final Journal journal;
     private final Supplier<List<String>> declared;
-    private final BrokerLoop loop;
-    private final Patience patience;
+    private final BrokerEventLoop loop;
+    private final IndexingDelay delay;
     private final LogPins pins;
     /** Null while indexing is disabled. */
-    private Disk disk;
+    private StorageDirectory disk;
 
     private IndexThread thread;
     private LongConsumer onDamage = position -> {};
-    private final TreeMap<Long, Made> indexed = new TreeMap<>();
+    private final TreeMap<Long, BuiltIndex> indexed = new TreeMap<>();
     /** The bases of finished segments whose index is missing or covers other properties. */
     private final TreeSet<Long> missing = new TreeSet<>();
 
@@ -64,9 +64,9 @@ public final class IndexedLog implements Closeable {
     private long newest = UNKNOWN;
     private long newestEnd;
     /** The segment that has a partial index, null if there is none. */
-    private JournalSegment young;
+    private JournalSegment partiallyIndexed;
 
-    private long youngEnd;
+    private long partialEnd;
     /** There is nothing new to index before the log reaches this position. */
     private long nextEnd;
 
@@ -74,17 +74,17 @@ public final class IndexedLog implements Closeable {
     private boolean isScheduled;
 
     /** An existing index. */
-    private record Made(String segmentFile, List<String> properties) {}
+    private record BuiltIndex(String segmentFile, List<String> properties) {}
 
     /**
      * @param declared supplies the properties that destinations declare as indexed; returns the same list until they
      *     change
      */
-    public IndexedLog(Journal journal, Supplier<List<String>> declared, BrokerLoop loop) {
+    public IndexedLog(Journal journal, Supplier<List<String>> declared, BrokerEventLoop loop) {
         this.journal = journal;
         this.declared = declared;
         this.loop = loop;
-        this.patience = new Patience(loop);
+        this.delay = new IndexingDelay(loop);
         this.pins = new LogPins(this, loop);
     }
 
@@ -99,13 +99,13 @@ public final class IndexedLog implements Closeable {
 
     /** Enables indexing. Called before the event loop starts. */
     public void open(Path directory) {
-        disk = new DirectoryDisk(directory);
+        disk = new FileSystemDirectory(directory);
         thread = new IndexThread(disk);
     }
 
     /** The index query for a selector, or null if indexes cannot help. */
-    public Sought sought(Selector selector) {
-        return disk == null ? null : Sought.of(selector, properties);
+    public IndexQuery queryFor(MessageSelector selector) {
+        return disk == null ? null : IndexQuery.of(selector, properties);
     }
 
     /** The pins through which readers retain and scan the log. */
@@ -113,13 +113,13 @@ public final class IndexedLog implements Closeable {
         return pins;
     }
 
-    LogWalk walk(long position, long limit, Sought sought) {
-        return new LogWalk(journal, this::find, onDamage, position, limit, sought);
+    IndexedLogScan walk(long position, long limit, IndexQuery query) {
+        return new IndexedLogScan(journal, this::find, onDamage, position, limit, query);
     }
 
     /** Creates a filter that rules out messages for a selector without reading them. */
-    public Sieve sieve(Selector selector) {
-        return new Sieve(this, selector);
+    public IndexPrefilter prefilterFor(MessageSelector selector) {
+        return new IndexPrefilter(this, selector);
     }
 
     boolean hasIndexes() {
@@ -127,14 +127,14 @@ public final class IndexedLog implements Closeable {
     }
 
     /** Returns null if the segment has to be scanned. */
-    Places find(JournalSegment segment, Sought sought) {
+    IndexMatches find(JournalSegment segment, IndexQuery query) {
         long base = segment.basePosition();
         boolean isWhole = indexed.containsKey(base);
-        if (!isWhole && !isYoung(base)) {
+        if (!isWhole && !hasPartialIndex(base)) {
             return null;
         }
         try (SegmentIndex index = SegmentIndex.open(disk, segment.file(), null)) {
-            Places places = index.find(sought, base);
+            IndexMatches places = index.find(query, base);
             return isWhole && places != null ? places.upTo(base + segment.length()) : places;
         } catch (IOException e) {
             LOGGER.warn("rebuilding index: segment={} cause={}", segment.file(), e.toString());
@@ -142,15 +142,15 @@ public final class IndexedLog implements Closeable {
                 indexed.remove(base);
                 missing.add(base);
             } else {
-                young = null;
+                partiallyIndexed = null;
             }
             schedule();
             return null;
         }
     }
 
-    private boolean isYoung(long base) {
-        return young != null && young.basePosition() == base;
+    private boolean hasPartialIndex(long base) {
+        return partiallyIndexed != null && partiallyIndexed.basePosition() == base;
     }
 
     /** Called at the end of each duty cycle; usually there is nothing to do. */
@@ -159,18 +159,18 @@ public final class IndexedLog implements Closeable {
                 && journal.oldestPosition() == oldest
                 && declared.get() == properties;
         if (disk != null && !isUnchanged) {
-            look();
+            refresh();
         }
     }
 
-    private void look() {
+    private void refresh() {
         boolean isFirst = newest == UNKNOWN;
         newest = isFirst ? journal.oldestPosition() : newest;
         addEnded();
         if (isFirst) {
             isBusy = true;
             List<SegmentRecords> ended = missing.stream().map(journal::records).toList();
-            thread.survey(
+            thread.listIndexes(
                     ended,
                     found -> loop.schedule(0, () -> {
                         found.forEach(this::add);
@@ -187,7 +187,7 @@ public final class IndexedLog implements Closeable {
                 }
             });
         }
-        nextEnd = indexed.isEmpty() || isYoungDue() ? newestEnd : Math.min(newestEnd, youngDueAt());
+        nextEnd = indexed.isEmpty() || isPartialDue() ? newestEnd : Math.min(newestEnd, partialDueAt());
         schedule();
     }
 
@@ -197,26 +197,26 @@ public final class IndexedLog implements Closeable {
             return;
         }
         oldest = journal.oldestPosition();
-        patience.onDropped(oldest);
+        delay.onDropped(oldest);
         missing.headSet(oldest).clear();
-        Map<Long, Made> dropped = indexed.headMap(oldest);
+        Map<Long, BuiltIndex> dropped = indexed.headMap(oldest);
         if (!dropped.isEmpty()) {
-            thread.delete(dropped.values().stream().map(Made::segmentFile).toList());
+            thread.delete(dropped.values().stream().map(BuiltIndex::segmentFile).toList());
             dropped.clear();
         }
-        if (young != null && young.basePosition() < oldest) {
-            thread.delete(List.of(young.file()));
-            young = null;
+        if (partiallyIndexed != null && partiallyIndexed.basePosition() < oldest) {
+            thread.delete(List.of(partiallyIndexed.file()));
+            partiallyIndexed = null;
         }
     }
 
-    private long youngDueAt() {
-        return Math.max(newest, youngEnd) + journal.segmentLength() / NEW_PARTS;
+    private long partialDueAt() {
+        return Math.max(newest, partialEnd) + journal.segmentLength() / NEW_PARTS;
     }
 
     /** Whether enough of the active segment is unindexed to justify a partial index. */
-    private boolean isYoungDue() {
-        return !indexed.isEmpty() && journal.appendPosition() >= youngDueAt();
+    private boolean isPartialDue() {
+        return !indexed.isEmpty() && journal.appendPosition() >= partialDueAt();
     }
 
     /** Registers the segments that were finished since the last call. */
@@ -224,7 +224,7 @@ public final class IndexedLog implements Closeable {
         JournalSegment segment = journal.segment(Math.max(newest, journal.oldestPosition()));
         while (segment.basePosition() + segment.length() < journal.appendPosition()) {
             missing.add(segment.basePosition());
-            patience.onEnded(segment.basePosition());
+            delay.onEnded(segment.basePosition());
             segment = journal.segment(segment.basePosition() + segment.length());
         }
         newest = segment.basePosition();
@@ -237,8 +237,8 @@ public final class IndexedLog implements Closeable {
             thread.delete(List.of(segment.file()));
             return;
         }
-        indexed.put(base, new Made(segment.file(), made));
-        young = isYoung(base) ? null : young;
+        indexed.put(base, new BuiltIndex(segment.file(), made));
+        partiallyIndexed = hasPartialIndex(base) ? null : partiallyIndexed;
         if (made.containsAll(properties)) {
             missing.remove(base);
         } else {
@@ -248,14 +248,14 @@ public final class IndexedLog implements Closeable {
 
     /** Schedules the building of the indexes that are still missing after a delay. */
     private void schedule() {
-        if (!isBusy && !isScheduled && (!missing.isEmpty() || isYoungDue())) {
+        if (!isBusy && !isScheduled && (!missing.isEmpty() || isPartialDue())) {
             isScheduled = true;
             long limit = newest;
             long end = journal.appendPosition();
-            loop.schedule(PATIENCE_MS, () -> {
+            loop.schedule(INDEXING_DELAY_MS, () -> {
                 isScheduled = false;
                 syncIfQuiet(end);
-                makeNext(limit);
+                buildNext(limit);
             });
         }
     }
@@ -273,21 +273,21 @@ public final class IndexedLog implements Closeable {
     }
 
     /** Unsynced records are not indexed, because a crash could replace them. */
-    private boolean isRipe(long base) {
-        return patience.isOver(base) && journal.records(base).end() <= journal.syncedPosition();
+    private boolean isIndexable(long base) {
+        return delay.isOver(base) && journal.records(base).end() <= journal.syncedPosition();
     }
 
-    private void makeNext(long limit) {
+    private void buildNext(long limit) {
         forgetDropped();
         Long base = missing.lower(limit);
-        while (base != null && !isRipe(base)) {
+        while (base != null && !isIndexable(base)) {
             base = missing.lower(base);
         }
         boolean isPossible = !isBusy && journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
         if (!isPossible || base == null) {
-            boolean isYoungRipe = isYoungDue() && journal.syncedPosition() >= youngDueAt();
-            if (isPossible && missing.isEmpty() && newest == limit && isYoungRipe) {
-                makeYoung();
+            boolean isPartialIndexable = isPartialDue() && journal.syncedPosition() >= partialDueAt();
+            if (isPossible && missing.isEmpty() && newest == limit && isPartialIndexable) {
+                buildPartial();
             } else {
                 schedule();
             }
@@ -305,12 +305,12 @@ public final class IndexedLog implements Closeable {
                     if (isMade) {
                         add(segment, wanted);
                     }
-                    makeNext(limit);
+                    buildNext(limit);
                 }));
     }
 
     /** Builds a partial index of the synced part of the active segment. */
-    private void makeYoung() {
+    private void buildPartial() {
         isBusy = true;
         JournalSegment segment = journal.segment(newest);
         SegmentRecords records = journal.records(newest);
@@ -319,9 +319,9 @@ public final class IndexedLog implements Closeable {
                 properties,
                 isMade -> loop.schedule(0, () -> {
                     isBusy = false;
-                    young = isMade ? segment : null;
-                    youngEnd = records.end();
-                    look();
+                    partiallyIndexed = isMade ? segment : null;
+                    partialEnd = records.end();
+                    refresh();
                 }));
     }
 
@@ -330,9 +330,9 @@ public final class IndexedLog implements Closeable {
     public void close() {
         if (thread != null) {
             thread.close();
-            if (young != null) {
+            if (partiallyIndexed != null) {
                 // The next startup expects only indexes of whole segments.
-                thread.deleteNow(young.file());
+                thread.deleteNow(partiallyIndexed.file());
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.epona.broker.index;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,11 +12,11 @@ public final class LogPins {
     private static final long SWEEP_MS = 10_000;
 
     private final IndexedLog log;
-    private final BrokerLoop loop;
+    private final BrokerEventLoop loop;
     private final List<Pin> held = new ArrayList<>();
     private boolean isSweepScheduled;
 
-    LogPins(IndexedLog log, BrokerLoop loop) {
+    LogPins(IndexedLog log, BrokerEventLoop loop) {
         this.log = log;
         this.loop = loop;
     }
@@ -30,11 +30,11 @@ public final class LogPins {
         /**
          * Pins a range of the log and starts a scan of it.
          *
-         * @param sought the records to find, though the scan may return others too; null for all
+         * @param query the records to find, though the scan may return others too; null for all
          */
-        public LogWalk walk(long start, long limit, Sought sought) {
+        public IndexedLogScan walk(long start, long limit, IndexQuery query) {
             renew(Math.min(position, start));
-            return log.walk(start, limit, sought);
+            return log.walk(start, limit, query);
         }
 
         /** Renews the lease and pins the log from this position on. */

@@ -1,8 +1,8 @@
 package io.epona.broker.index;
 
-import io.epona.broker.index.Sought.Clause;
+import io.epona.broker.index.IndexQuery.Clause;
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.disk.Disk;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -37,10 +37,10 @@ final class SegmentIndex implements Closeable {
      * @param lastNumber the highest message number added before {@code end}
      * @param end the position up to which this result applies
      */
-    record Places(long[] positions, long lastNumber, long end) {
+    record IndexMatches(long[] positions, long lastNumber, long end) {
         /** Extends this result to the end of a finished segment, which has no further records. */
-        Places upTo(long segmentEnd) {
-            return new Places(positions, lastNumber, segmentEnd);
+        IndexMatches upTo(long segmentEnd) {
+            return new IndexMatches(positions, lastNumber, segmentEnd);
         }
     }
 
@@ -58,7 +58,7 @@ final class SegmentIndex implements Closeable {
      * @param records the segment that the index must belong to; null if that was already checked
      * @throws IOException also if there is no usable index
      */
-    static SegmentIndex open(Disk disk, String segmentFile, SegmentRecords records) throws IOException {
+    static SegmentIndex open(StorageDirectory disk, String segmentFile, SegmentRecords records) throws IOException {
         SegmentIndex index = new SegmentIndex(disk.openToRead(fileName(segmentFile)));
         boolean isWhole = false;
         try {
@@ -91,10 +91,10 @@ final class SegmentIndex implements Closeable {
      * @param base the segment's base position
      * @return null if the segment must be scanned, because the index covers no clause or matches too many records
      */
-    Places find(Sought sought, long base) throws IOException {
+    IndexMatches find(IndexQuery query, long base) throws IOException {
         Clause rarest = null;
         int fewest = BLOCK_LIMIT + 1;
-        for (Clause clause : sought.clauses()) {
+        for (Clause clause : query.clauses()) {
             int blocks = properties().containsAll(clause.properties()) ? blocksOf(clause.keys()) : fewest;
             if (blocks < fewest) {
                 rarest = clause;
@@ -109,9 +109,9 @@ final class SegmentIndex implements Closeable {
             for (int i = 0; i < rarest.keys().size(); i++) {
                 table.find(file, rarest.keys().getInt(i), base, found);
             }
-            table.find(file, RecordKeys.COMMITTED, base, found);
+            table.find(file, RecordIndexKeys.COMMITTED, base, found);
         }
-        return new Places(ascending(found.toLongArray()), last().lastNumber(), last().recordsEnd());
+        return new IndexMatches(ascending(found.toLongArray()), last().lastNumber(), last().recordsEnd());
     }
 
     private int blocksOf(IntArrayList keys) {

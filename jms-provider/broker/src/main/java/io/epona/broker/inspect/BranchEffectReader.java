@@ -23,9 +23,9 @@ final class BranchEffectReader {
             BranchForgottenDecoder.TEMPLATE_ID, "BranchForgotten");
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final StoredMessageReader messages;
+    private final StoredMessageDescriber messages;
 
-    BranchEffectReader(StoredMessageReader messages) {
+    BranchEffectReader(StoredMessageDescriber messages) {
         this.messages = messages;
     }
 

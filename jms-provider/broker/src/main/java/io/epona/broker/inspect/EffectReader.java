@@ -23,7 +23,7 @@ import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectsFormat;
-import io.epona.broker.store.LogStart;
+import io.epona.broker.store.ExpectedLogStart;
 import io.epona.journal.RecordView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ public final class EffectReader {
             Map.entry(MessageRelocatedDecoder.TEMPLATE_ID, "MessageRelocated"),
             Map.entry(NumbersGivenDecoder.TEMPLATE_ID, "NumbersGiven"),
             Map.entry(BatchAgreedDecoder.TEMPLATE_ID, "BatchAgreed"),
-            Map.entry(LogStart.TYPE, "SegmentsDropped"),
+            Map.entry(ExpectedLogStart.TYPE, "SegmentsDropped"),
             Map.entry(FormatActivatedDecoder.TEMPLATE_ID, "FormatActivated"),
             Map.entry(ProducerAdvancedDecoder.TEMPLATE_ID, "ProducerAdvanced"),
             Map.entry(MessagesReturnedDecoder.TEMPLATE_ID, "MessagesReturned"),
@@ -62,22 +62,22 @@ public final class EffectReader {
             Map.entry(ScheduleDeletedDecoder.TEMPLATE_ID, "ScheduleDeleted")));
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final StoredMessageReader messages;
+    private final StoredMessageDescriber messages;
     private final BranchEffectReader branches;
     private final HistoryEffectReader history = new HistoryEffectReader();
-    private final PendingEffectReader pending;
+    private final LargeTransactionEffectReader pending;
 
     /** @param withBodies whether descriptions of messages contain their bodies */
     public EffectReader(boolean withBodies) {
-        messages = new StoredMessageReader(withBodies);
+        messages = new StoredMessageDescriber(withBodies);
         branches = new BranchEffectReader(messages);
-        pending = new PendingEffectReader(messages);
+        pending = new LargeTransactionEffectReader(messages);
     }
 
     private static Map<Integer, String> withTransactions(Map<Integer, String> others) {
         Map<Integer, String> types = new HashMap<>(others);
         types.putAll(BranchEffectReader.TYPES);
-        types.putAll(PendingEffectReader.TYPES);
+        types.putAll(LargeTransactionEffectReader.TYPES);
         types.putAll(HistoryEffectReader.TYPES);
         return Map.copyOf(types);
     }
@@ -147,7 +147,7 @@ public final class EffectReader {
                 putOrigin(fields, effect.producerId(), effect.sequence());
             }
             case BatchAgreedDecoder.TEMPLATE_ID -> describeAgreed(view, fields);
-            case LogStart.TYPE -> fields.put("droppedBefore", LogStart.read(view));
+            case ExpectedLogStart.TYPE -> fields.put("droppedBefore", ExpectedLogStart.read(view));
             case FormatActivatedDecoder.TEMPLATE_ID -> describeFormat(view, fields);
             default -> describeOther(view, fields);
         }

@@ -1,6 +1,6 @@
 package io.epona.broker.integrity;
 
-import io.epona.broker.store.CheckedCursor;
+import io.epona.broker.store.VerifyingLogCursor;
 import io.epona.broker.store.DamageReports;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
@@ -39,12 +39,12 @@ final class DamagedRanges {
         if (position < journal.oldestPosition() || at(position) != null) {
             return false;
         }
-        CheckedCursor cursor = new CheckedCursor(journal.cursor(position, position + 1));
-        CheckedCursor.Found found = cursor.next();
+        VerifyingLogCursor cursor = new VerifyingLogCursor(journal.cursor(position, position + 1));
+        VerifyingLogCursor.StepResult found = cursor.next();
         if (!found.isDamage()) {
             return false;
         }
-        boolean isOfDisk = found == CheckedCursor.Found.DAMAGED_RECORD;
+        boolean isOfDisk = found == VerifyingLogCursor.StepResult.DAMAGED_RECORD;
         byStart.put(position, new Range(cursor.position(), isOfDisk));
         reports.countDamagedRecord();
         JournalSegment segment = journal.segment(position);

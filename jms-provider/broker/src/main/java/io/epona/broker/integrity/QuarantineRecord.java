@@ -1,11 +1,11 @@
 package io.epona.broker.integrity;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
+import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.OwnMessage;
+import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BodyKind;
@@ -37,9 +37,9 @@ record QuarantineRecord(QueueName origin, long position, byte[] bytes) {
         if (position >= 0) {
             properties.put("JMS_Epona_JournalPosition", position);
         }
-        OwnMessage.Fields fields = new OwnMessage.Fields(
+        BrokerMessageEncoder.MessageContent fields = new BrokerMessageEncoder.MessageContent(
                 true, DestinationSettings.QUARANTINE_QUEUE, "ID:quarantine-" + number, properties, "");
-        return new OwnMessage().encode(fields, BodyKind.BYTES, bytes, nowMs);
+        return new BrokerMessageEncoder().encode(fields, BodyKind.BYTES, bytes, nowMs);
     }
 
     private static void putUnlessEmpty(Map<String, Object> properties, String name, String value) {
@@ -55,8 +55,8 @@ record QuarantineRecord(QueueName origin, long position, byte[] bytes) {
         EncodedMessage message = new EncodedMessage();
         boolean isReadable = bytes.length >= Protocol.HEADER_LENGTH
                 && message.wrap(buffer, 0, bytes.length)
-                && message.isWhole()
-                && message.length(Part.MESSAGE_ID) <= MAX_ID_LENGTH;
-        return isReadable ? message.text(Part.MESSAGE_ID) : "";
+                && message.isWellFormed()
+                && message.length(MessagePart.MESSAGE_ID) <= MAX_ID_LENGTH;
+        return isReadable ? message.text(MessagePart.MESSAGE_ID) : "";
     }
 }

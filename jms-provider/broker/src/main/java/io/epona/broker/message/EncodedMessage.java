@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  * message at a time without allocating. Not thread-safe.
  */
 public final class EncodedMessage {
-    private static final Part[] PARTS = Part.values();
+    private static final MessagePart[] PARTS = MessagePart.values();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageDecoder decoder = new MessageDecoder();
@@ -26,11 +26,11 @@ public final class EncodedMessage {
     private DirectBuffer buffer;
     private int block;
     private int end;
-    private boolean areSought;
-    private boolean areFound;
+    private boolean arePartsParsed;
+    private boolean arePartsValid;
 
     /** A variable-length part, in encoding order. */
-    public enum Part {
+    public enum MessagePart {
         DESTINATION(MessageDecoder.destinationHeaderLength()),
         MESSAGE_ID(MessageDecoder.messageIdHeaderLength()),
         CORRELATION_ID(MessageDecoder.correlationIdHeaderLength()),
@@ -42,7 +42,7 @@ public final class EncodedMessage {
         /** The size of the part's length prefix. */
         private final int prefixLength;
 
-        Part(int prefixLength) {
+        MessagePart(int prefixLength) {
             this.prefixLength = prefixLength;
         }
     }
@@ -70,7 +70,7 @@ public final class EncodedMessage {
         header.wrap(buffer, offset);
         block = offset + Protocol.HEADER_LENGTH;
         end = offset + length;
-        areSought = false;
+        arePartsParsed = false;
         if (header.templateId() != MessageDecoder.TEMPLATE_ID
                 || header.schemaId() != MessageDecoder.SCHEMA_ID
                 || header.blockLength() < MessageDecoder.BLOCK_LENGTH) {
@@ -142,7 +142,7 @@ public final class EncodedMessage {
 
     /** Whether the properties may contain a group id. Older clients do not set the flag. */
     public boolean mayHaveGroup() {
-        return decoder.flags().grouped() || header.version() < Protocol.GROUP_VERSION && length(Part.PROPERTIES) > 0;
+        return decoder.flags().grouped() || header.version() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;
     }
 
     /** Whether the correlation id is a provider-specific byte array, not a string. */
@@ -169,12 +169,12 @@ public final class EncodedMessage {
      * Whether every part lies within the message. Checked on receipt, because the broker forwards some parts unparsed,
      * and parses others much later, when the send can no longer be rejected.
      */
-    public boolean isWhole() {
-        if (!areSought) {
-            areFound = findParts();
-            areSought = true;
+    public boolean isWellFormed() {
+        if (!arePartsParsed) {
+            arePartsValid = findParts();
+            arePartsParsed = true;
         }
-        return areFound;
+        return arePartsValid;
     }
 
     private boolean findParts() {
@@ -205,7 +205,7 @@ public final class EncodedMessage {
     }
 
     /** Whether the message has a part, which may be empty. */
-    public boolean has(Part part) {
+    public boolean has(MessagePart part) {
         MessageFlagsDecoder flags = decoder.flags();
         return switch (part) {
             case DESTINATION -> true;
@@ -223,35 +223,35 @@ public final class EncodedMessage {
      *
      * @throws IndexOutOfBoundsException if the message is truncated
      */
-    public int offset(Part part) {
-        requireWhole();
+    public int offset(MessagePart part) {
+        requireWellFormed();
         return offsets[part.ordinal()];
     }
 
     /** Length of the content of a part; throws as {@link #offset}. */
-    public int length(Part part) {
-        requireWhole();
+    public int length(MessagePart part) {
+        requireWellFormed();
         return lengths[part.ordinal()];
     }
 
-    private void requireWhole() {
-        if (!isWhole()) {
+    private void requireWellFormed() {
+        if (!isWellFormed()) {
             throw new IndexOutOfBoundsException("message is truncated: " + describe());
         }
     }
 
     /** The offset at which a part ends and the next length prefix begins; throws as {@link #offset}. */
-    public int end(Part part) {
+    public int end(MessagePart part) {
         return offset(part) + length(part);
     }
 
     /** The content of a part that is text; throws as {@link #offset}. */
-    public String text(Part part) {
+    public String text(MessagePart part) {
         return new String(bytes(part), StandardCharsets.UTF_8);
     }
 
     /** Whether a part has this content; throws as {@link #offset}. */
-    public boolean has(Part part, byte[] content) {
+    public boolean has(MessagePart part, byte[] content) {
         if (content.length != length(part)) {
             return false;
         }
@@ -265,7 +265,7 @@ public final class EncodedMessage {
     }
 
     /** A copy of the content of a part; throws as {@link #offset}. */
-    public byte[] bytes(Part part) {
+    public byte[] bytes(MessagePart part) {
         byte[] bytes = new byte[length(part)];
         buffer.getBytes(offset(part), bytes);
         return bytes;

@@ -1,12 +1,12 @@
 package io.epona.broker.past;
 
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.destination.Target;
-import io.epona.broker.history.History;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.history.HistoryMetadata;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
-import io.epona.broker.selector.Selector;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRecord;
 import io.epona.journal.JournalFailedException;
@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HistoryReader {
     private final IndexedLog log;
-    private final History history;
-    private final Target source;
-    private final Selector selector;
+    private final HistoryMetadata history;
+    private final SendTarget source;
+    private final MessageSelector selector;
     private final EncodedMessage encoded = new EncodedMessage();
-    private PastMessages past;
+    private JournalMessageScanner scanner;
     private long dueMs;
 
     /**
@@ -35,7 +35,7 @@ public final class HistoryReader {
      * @param after the message number after which to start; the history must be {@linkplain #requireComplete complete}
      *     from there
      */
-    public HistoryReader(IndexedLog log, History history, Target source, Selector selector, long after) {
+    public HistoryReader(IndexedLog log, HistoryMetadata history, SendTarget source, MessageSelector selector, long after) {
         this.log = log;
         this.history = history;
         this.source = source;
@@ -43,15 +43,15 @@ public final class HistoryReader {
         open(start(history, source, after));
     }
 
-    private static long start(History history, Target source, long after) {
+    private static long start(HistoryMetadata history, SendTarget source, long after) {
         return Math.max(after, history.deletedUpTo(source.isQueue(), source.nameText()));
     }
 
     /** Rejects a start position from which the history is incomplete, and reports the oldest valid time. */
-    public static void requireComplete(History history, Target source, long after) throws RefusedException {
+    public static void requireComplete(HistoryMetadata history, SendTarget source, long after) throws RejectedException {
         long complete = history.completeAfter(source.number());
         if (start(history, source, after) < complete) {
-            throw new RefusedException(
+            throw new RejectedException(
                     ErrorCode.ILLEGAL_STATE,
                     "start time is before the retained history: from=" + timeOf(after) + " oldest="
                             + timeOf(complete + TimeUnit.MILLISECONDS.toMicros(1) - 1));
@@ -64,12 +64,12 @@ public final class HistoryReader {
     }
 
     private void open(long after) {
-        past = PastMessages.ofDestination(log, history, after, log.sought(selector), source.number());
+        scanner = JournalMessageScanner.ofDestination(log, history, after, log.queryFor(selector), source.number());
     }
 
     /** Sets how many journal bytes may be read next, and renews the pin. */
     public void refill(int length) {
-        past.refill(length);
+        scanner.refill(length);
     }
 
     /**
@@ -80,10 +80,10 @@ public final class HistoryReader {
      * @throws JournalFailedException if messages were dropped or cannot be read; the journal itself has not failed
      */
     public boolean next(long last) {
-        while (past.next(last)) {
-            if (isWanted(past.message())) {
-                dueMs = history.dueMs(past.found(), encoded.dueMs());
-                if (dueMs != History.CANCELLED) {
+        while (scanner.next(last)) {
+            if (isWanted(scanner.message())) {
+                dueMs = history.dueMs(scanner.found(), encoded.dueMs());
+                if (dueMs != HistoryMetadata.CANCELLED) {
                     return true;
                 }
             }
@@ -94,13 +94,13 @@ public final class HistoryReader {
     private boolean isWanted(MessageRecord message) {
         return encoded.wrap(message.buffer(), message.offset(), message.length())
                 && encoded.isForQueue() == source.isQueue()
-                && encoded.has(Part.DESTINATION, source.name())
+                && encoded.has(MessagePart.DESTINATION, source.name())
                 && (selector == null || selector.matches(message.buffer(), message.offset(), message.length()));
     }
 
     /** The current message, valid until this reader or the journal is next used. */
     public StoredMessage message() {
-        MessageRecord message = past.message();
+        MessageRecord message = scanner.message();
         return new StoredMessage(message.buffer(), message.offset(), message.length());
     }
 
@@ -114,28 +114,28 @@ public final class HistoryReader {
     }
 
     /** The message's journal position. */
-    long place() {
-        return past.place();
+    long position() {
+        return scanner.position();
     }
 
     /** The number of the last message scanned, which is the current one if {@link #next} returned true. */
     public long number() {
-        return past.number();
+        return scanner.number();
     }
 
     /** Whether there are no more messages. */
     public boolean isAtEnd() {
-        return past.isAtEnd();
+        return scanner.isAtEnd();
     }
 
-    /** See {@link PastMessages#extend}. */
+    /** See {@link JournalMessageScanner#extend}. */
     boolean extend(int length) {
-        return past.extend(length);
+        return scanner.extend(length);
     }
 
     /** Pins the log until {@link #close}, however long the reader is idle. */
     void keepPinned() {
-        past.pin().keep();
+        scanner.pin().keep();
     }
 
     /**
@@ -146,13 +146,13 @@ public final class HistoryReader {
      */
     boolean skipGap() {
         long after = history.completeAfter(source.number());
-        if (after <= past.number() && !past.isLost()) {
-            after = past.numberBehindSegment();
+        if (after <= scanner.number() && !scanner.isLost()) {
+            after = scanner.lastNumberOfSegment();
         }
-        boolean hasMore = after != Long.MAX_VALUE && (after > past.number() || past.isLost());
+        boolean hasMore = after != Long.MAX_VALUE && (after > scanner.number() || scanner.isLost());
         close();
         if (hasMore) {
-            open(Math.max(after, past.number()));
+            open(Math.max(after, scanner.number()));
             keepPinned();
         }
         return hasMore;
@@ -160,6 +160,6 @@ public final class HistoryReader {
 
     /** Releases the pin. */
     public void close() {
-        past.close();
+        scanner.close();
     }
 }

@@ -5,7 +5,7 @@ public interface DeliveryTarget {
     /** Whether the transport accepts data now. When it becomes writable again, the consumer must be re-enqueued. */
     boolean isWritable();
 
-    /** See {@link Prefetch}. */
+    /** See {@link CpuCachePrefetcher}. */
     default int prefetch() {
         return 0;
     }
@@ -16,5 +16,5 @@ public interface DeliveryTarget {
     }
 
     /** Sends a message to the client. */
-    void deliver(long deliveryId, EntryChunk chunk, int index);
+    void deliver(long deliveryId, QueueEntryChunk chunk, int index);
 }

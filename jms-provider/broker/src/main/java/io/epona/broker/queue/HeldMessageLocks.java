@@ -6,40 +6,40 @@ public final class HeldMessageLocks {
 
     /** Whether the message's group is blocked, or has messages in flight at another consumer. */
     public static boolean isGroupElsewhere(MessageQueue queue, long messageNumber, QueueConsumer consumer) {
-        Lane lane = queue.line().groups() == null ? null : queue.laneOf(messageNumber);
-        return lane != null && queue.line().groups().isElsewhere(consumer, lane.foundChunk(), lane.foundIndex());
+        PriorityLane lane = queue.dispatcher().groups() == null ? null : queue.laneOf(messageNumber);
+        return lane != null && queue.dispatcher().groups().isElsewhere(consumer, lane.foundChunk(), lane.foundIndex());
     }
 
     /** Locks and visits the message with this number for a resuming client that claims to hold it. */
-    public static HeldState lockHeld(MessageQueue queue, long messageNumber, EntryVisitor visitor) {
-        Lane lane = queue.laneOf(messageNumber);
+    public static MessageClaimResult lockHeld(MessageQueue queue, long messageNumber, QueueEntryVisitor visitor) {
+        PriorityLane lane = queue.laneOf(messageNumber);
         if (lane == null) {
-            return HeldState.GONE;
+            return MessageClaimResult.GONE;
         }
-        EntryChunk chunk = lane.foundChunk();
+        QueueEntryChunk chunk = lane.foundChunk();
         int index = lane.foundIndex();
-        if (chunk.state(index) != EntryState.READY) {
-            return HeldState.TAKEN;
+        if (chunk.state(index) != QueueEntryState.READY) {
+            return MessageClaimResult.TAKEN;
         }
         queue.lock(chunk, index);
         visitor.onEntry(chunk, index);
-        return HeldState.LOCKED;
+        return MessageClaimResult.LOCKED;
     }
 
     /** After recovery, locks and visits the message with this number for a prepared XA branch, if it is present. */
-    public static void lockNumber(MessageQueue queue, long messageNumber, EntryVisitor visitor) {
-        Lane lane = queue.laneOf(messageNumber);
+    public static void lockNumber(MessageQueue queue, long messageNumber, QueueEntryVisitor visitor) {
+        PriorityLane lane = queue.laneOf(messageNumber);
         if (lane == null) {
             return;
         }
-        EntryChunk chunk = lane.foundChunk();
+        QueueEntryChunk chunk = lane.foundChunk();
         int index = lane.foundIndex();
-        if (chunk.state(index) == EntryState.DELAYED) {
+        if (chunk.state(index) == QueueEntryState.DELAYED) {
             // The message was delayed before the branch consumed it.
             queue.delayedCount--;
             queue.makeReady(chunk, index);
         }
-        if (chunk.state(index) == EntryState.READY) {
+        if (chunk.state(index) == QueueEntryState.READY) {
             queue.lock(chunk, index);
             visitor.onEntry(chunk, index);
         }

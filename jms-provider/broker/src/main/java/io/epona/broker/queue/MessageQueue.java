@@ -16,27 +16,27 @@ public final class MessageQueue {
     private final QueueName name;
     private final boolean isDurable;
     private final Consumer<MessageQueue> onWork;
-    final Deadlines deadlines;
-    final Lane[] lanes = new Lane[PRIORITIES];
-    private final ConsumerLine line = new ConsumerLine(lanes, this::wake);
-    private final AwaitedHolders awaitedHolders = new AwaitedHolders(this::wake);
+    final ChunkDeadlineHeap deadlines;
+    final PriorityLane[] lanes = new PriorityLane[PRIORITIES];
+    private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
+    private final AwaitedMessageHolders awaitedHolders = new AwaitedMessageHolders(this::wake);
     private final QueueRecovery recovery = new QueueRecovery(this);
 
-    private Withheld withheld;
+    private WithheldMessages withheld;
 
     private boolean isScheduled;
-    private long newsPosition = -1;
+    private long triggerPosition = -1;
     private boolean isDiscarded;
     long messageCount;
     long byteCount;
     private int consumerCount;
     long delayedCount;
     long addedCount;
-    EntryObserver observer;
+    QueueEntryObserver observer;
 
     /** Creates a JMS queue with a deadline heap of its own, which no timer polls. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
-        this(number, QueueName.ofQueue(name), isDurable, onWork, new Deadlines());
+        this(number, QueueName.ofQueue(name), isDurable, onWork, new ChunkDeadlineHeap());
     }
 
     /**
@@ -45,10 +45,10 @@ public final class MessageQueue {
      * @param number identifies the queue in the journal
      * @param isDurable whether its persistent messages survive a restart
      * @param onWork called when there may be something to dispatch
-     * @param deadlines where its chunks wait until {@link Rescheduling#onDeadline} is due
+     * @param deadlines where its chunks wait until {@link QueueEntryScheduler#onDeadline} is due
      */
     public MessageQueue(
-            int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, Deadlines deadlines) {
+            int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, ChunkDeadlineHeap deadlines) {
         this.number = number;
         this.name = name;
         this.isDurable = isDurable;
@@ -57,7 +57,7 @@ public final class MessageQueue {
     }
 
     /** The queue that a chunk belongs to. */
-    public static MessageQueue of(EntryChunk chunk) {
+    public static MessageQueue of(QueueEntryChunk chunk) {
         return (MessageQueue) chunk.lane().owner();
     }
 
@@ -108,7 +108,7 @@ public final class MessageQueue {
         byteCount = 0;
         delayedCount = 0;
         awaitedHolders.clear();
-        line.setGroups(null);
+        dispatcher.setGroups(null);
     }
 
     void wake() {
@@ -116,7 +116,7 @@ public final class MessageQueue {
     }
 
     /** Former consumers that may still hold messages. The queue delivers nothing while there are any. */
-    public AwaitedHolders awaitedHolders() {
+    public AwaitedMessageHolders awaitedHolders() {
         return awaitedHolders;
     }
 
@@ -127,7 +127,7 @@ public final class MessageQueue {
 
     /** The number of in-flight messages. */
     public int lockedCount() {
-        return line.lockedCount();
+        return dispatcher.lockedCount();
     }
 
     /** How many consumers are attached. */
@@ -145,8 +145,8 @@ public final class MessageQueue {
     }
 
     /** The position of the new message that triggered this dispatch request; negative if there may be other work. */
-    public long newsPosition() {
-        return newsPosition;
+    public long triggerPosition() {
+        return triggerPosition;
     }
 
     /**
@@ -154,69 +154,69 @@ public final class MessageQueue {
      *
      * @param expirationMs the expiration time, or 0 for never
      * @param dueMs the earliest delivery time, or 0 for no delay
-     * @param traits see {@link EntryTraits}
+     * @param traits see {@link QueueEntryAttributes}
      */
     public void add(
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
         if (isDiscarded) {
             throw new IllegalStateException("stale reference to a deleted queue: name=" + name());
         }
-        Lane lane = lane(priority);
-        EntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
+        PriorityLane lane = lane(priority);
+        QueueEntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
         addedCount++;
         messageCount++;
         byteCount += length;
         if ((expirationMs | dueMs) != 0) {
             delayedCount += dueMs == 0 ? 0 : 1;
-            lane.requireDeadline(chunk, chunk.size() - 1);
+            lane.scheduleDeadline(chunk, chunk.size() - 1);
         }
         if (observer != null) {
             observer.onAdded(length);
         }
-        if (!line.isEmpty()) {
-            newsPosition = position;
+        if (!dispatcher.isEmpty()) {
+            triggerPosition = position;
             onWork.accept(this);
-            newsPosition = -1;
+            triggerPosition = -1;
         }
     }
 
-    Lane lane(int priority) {
-        Lane lane = lanes[priority];
+    PriorityLane lane(int priority) {
+        PriorityLane lane = lanes[priority];
         if (lane == null) {
-            lane = new Lane(this, deadlines);
-            lane.setGroups(line.groups());
+            lane = new PriorityLane(this, deadlines);
+            lane.setGroups(dispatcher.groups());
             lanes[priority] = lane;
         }
         return lane;
     }
 
-    /** Sets the group of the message that was last added with this priority: see {@link EntryGroup}. */
+    /** Sets the group of the message that was last added with this priority: see {@link MessageGroupKey}. */
     public void setLastGroup(int priority, long group) {
         requireGroups();
         lanes[priority].setLastGroup(group);
     }
 
     void requireGroups() {
-        if (line.groups() == null) {
-            Groups.begin(lanes, line, this::wake);
+        if (dispatcher.groups() == null) {
+            MessageGroupAssignments.enable(lanes, dispatcher, this::wake);
         }
     }
 
     /** Visits the message with this number and priority, if it is in the queue. */
-    public void show(long messageNumber, int priority, EntryVisitor visitor) {
-        Lane lane = lanes[priority];
+    public void visit(long messageNumber, int priority, QueueEntryVisitor visitor) {
+        PriorityLane lane = lanes[priority];
         if (lane != null && lane.find(messageNumber)) {
             visitor.onEntry(lane.foundChunk(), lane.foundIndex());
         }
     }
 
     /** The first chunk of a priority that starts after a number, or null. */
-    public EntryChunk chunkAfter(int priority, long messageNumber) {
+    public QueueEntryChunk chunkAfter(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunkAfter(messageNumber);
     }
 
     /** The chunk of a priority that contains or would contain a number, or null. */
-    EntryChunk chunkAt(int priority, long messageNumber) {
+    QueueEntryChunk chunkAt(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunkAt(messageNumber);
     }
 
@@ -224,14 +224,14 @@ public final class MessageQueue {
     public void attach(QueueConsumer consumer) {
         assert consumer.queue() == this;
         consumerCount++;
-        line.attach(consumer);
+        dispatcher.attach(consumer);
     }
 
     /** Deactivates and detaches a consumer. */
     public void detach(QueueConsumer consumer) {
         consumer.deactivate();
         consumerCount--;
-        line.detach(consumer);
+        dispatcher.detach(consumer);
         shrinkIfIdle();
     }
 
@@ -239,29 +239,29 @@ public final class MessageQueue {
     void shrinkIfIdle() {
         if (messageCount == 0 && consumerCount == 0) {
             Arrays.fill(lanes, null);
-            line.setGroups(null);
+            dispatcher.setGroups(null);
         }
     }
 
     /** An exclusive queue delivers to one consumer only, until that consumer closes and has settled its messages. */
     public void setExclusive(boolean isExclusive) {
-        line.setExclusive(isExclusive);
+        dispatcher.setExclusive(isExclusive);
     }
 
     /** Enqueues a consumer for dispatch if it can accept a message. */
-    public void lineUp(QueueConsumer consumer) {
-        if (line.add(consumer)) {
+    public void enqueueConsumer(QueueConsumer consumer) {
+        if (dispatcher.add(consumer)) {
             onWork.accept(this);
         }
     }
 
     /** Creates the cursor of a selective consumer. */
-    SelectiveCursor cursor(EntryFilter filter, QueueConsumer consumer) {
-        return new SelectiveCursor(lanes, filter, key -> line.groups().admits(consumer, key));
+    SelectorCursor cursor(QueueEntryFilter filter, QueueConsumer consumer) {
+        return new SelectorCursor(lanes, filter, key -> dispatcher.groups().admits(consumer, key));
     }
 
-    ConsumerLine line() {
-        return line;
+    ConsumerDispatcher dispatcher() {
+        return dispatcher;
     }
 
     /**
@@ -271,12 +271,12 @@ public final class MessageQueue {
      * @param turn a turn that has just begun
      * @return why the turn ended
      */
-    public DispatchResult dispatch(Turn turn) {
+    public DispatchResult dispatch(DispatchTurn turn) {
         if (!awaitedHolders.isEmpty()) {
             return DispatchResult.DONE;
         }
-        turn.withhold(withheld == null ? Withheld.NONE : withheld.firstNumber(turn.durablePosition()));
-        return line.handOut(turn);
+        turn.withhold(withheld == null ? WithheldMessages.NONE : withheld.firstNumber(turn.durablePosition()));
+        return dispatcher.dispatch(turn);
     }
 
     /**
@@ -284,12 +284,12 @@ public final class MessageQueue {
      * messages themselves are durable. Positions must not decrease between calls.
      */
     public void withhold(long firstNumber, long position) {
-        withheld = Withheld.plus(withheld, firstNumber, position);
+        withheld = WithheldMessages.plus(withheld, firstNumber, position);
     }
 
-    void lock(EntryChunk chunk, int index) {
+    void lock(QueueEntryChunk chunk, int index) {
         chunk.lane().lock(chunk, index);
-        line.onLocked();
+        dispatcher.onLocked();
     }
 
     /** Whether the queue has no consumers and no messages in flight. */
@@ -298,37 +298,37 @@ public final class MessageQueue {
     }
 
     /** Requeues an in-flight message in its original order. The caller has taken it from its holder. */
-    public void putBack(EntryChunk chunk, int index) {
+    public void requeue(QueueEntryChunk chunk, int index) {
         assert chunk.isInFlight(index);
-        line.onReleased();
+        dispatcher.onReleased();
         makeReady(chunk, index);
     }
 
-    void makeReady(EntryChunk chunk, int index) {
-        chunk.lane().putBack(chunk, index);
-        line.onReturned(chunk, index);
+    void makeReady(QueueEntryChunk chunk, int index) {
+        chunk.lane().requeue(chunk, index);
+        dispatcher.onReturned(chunk, index);
         onWork.accept(this);
     }
 
     /** Delays a message that is ready or was taken from its holder. Later messages are delivered meanwhile. */
-    public void delay(EntryChunk chunk, int index, long dueMs) {
-        if (chunk.state(index) == EntryState.LOCKED) {
-            line.onReleased();
+    public void delay(QueueEntryChunk chunk, int index, long dueMs) {
+        if (chunk.state(index) == QueueEntryState.LOCKED) {
+            dispatcher.onReleased();
         }
         delayedCount++;
         chunk.lane().delay(chunk, index, dueMs);
     }
 
     /** Removes a message that is ready, delayed, or was taken from its holder. */
-    public void remove(EntryChunk chunk, int index) {
-        takeOut(chunk, index);
+    public void remove(QueueEntryChunk chunk, int index) {
+        removeEntry(chunk, index);
         shrinkIfIdle();
     }
 
-    void takeOut(EntryChunk chunk, int index) {
-        if (chunk.state(index) == EntryState.LOCKED) {
-            line.onReleased();
-        } else if (chunk.state(index) == EntryState.DELAYED) {
+    void removeEntry(QueueEntryChunk chunk, int index) {
+        if (chunk.state(index) == QueueEntryState.LOCKED) {
+            dispatcher.onReleased();
+        } else if (chunk.state(index) == QueueEntryState.DELAYED) {
             delayedCount--;
         }
         byteCount -= chunk.length(index);
@@ -341,8 +341,8 @@ public final class MessageQueue {
         return isDiscarded;
     }
 
-    Lane laneOf(long messageNumber) {
-        for (Lane lane : lanes) {
+    PriorityLane laneOf(long messageNumber) {
+        for (PriorityLane lane : lanes) {
             if (lane != null && lane.find(messageNumber)) {
                 return lane;
             }
@@ -351,12 +351,12 @@ public final class MessageQueue {
     }
 
     /** Visits all chunks. The visitor must not change the queue. */
-    public void forEachChunk(Consumer<EntryChunk> visitor) {
+    public void forEachChunk(Consumer<QueueEntryChunk> visitor) {
         Arrays.stream(lanes).filter(Objects::nonNull).forEach(lane -> lane.forEachChunk(visitor));
     }
 
     /** Visits all messages, including those in flight. The visitor must not change the queue. */
-    public void forEach(EntryVisitor visitor) {
+    public void forEach(QueueEntryVisitor visitor) {
         forEachChunk(chunk -> chunk.forEachLive(visitor));
     }
 }

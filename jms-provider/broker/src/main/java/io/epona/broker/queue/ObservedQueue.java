@@ -1,24 +1,24 @@
 package io.epona.broker.queue;
 
-/** An {@link EntryObserver}'s view of a queue: entries are scanned once, in small batches, and looked up by number. */
+/** An {@link QueueEntryObserver}'s view of a queue: entries are scanned once, in small batches, and looked up by number. */
 public final class ObservedQueue {
     private final MessageQueue queue;
-    private EntryChunk foundChunk;
+    private QueueEntryChunk foundChunk;
     private int foundIndex;
 
     /** Replaces the queue's observer. All entries count as not scanned. */
-    public ObservedQueue(MessageQueue queue, EntryObserver observer) {
+    public ObservedQueue(MessageQueue queue, QueueEntryObserver observer) {
         this.queue = queue;
         release(queue);
         queue.observer = observer;
     }
 
     /** The observer of a queue, null if it has none. */
-    public static EntryObserver observerOf(MessageQueue queue) {
+    public static QueueEntryObserver observerOf(MessageQueue queue) {
         return queue.observer;
     }
 
-    /** Whether a queue has an observer that {@linkplain EntryObserver#blocksDispatch blocks its dispatch}. */
+    /** Whether a queue has an observer that {@linkplain QueueEntryObserver#blocksDispatch blocks its dispatch}. */
     public static boolean isBlocked(MessageQueue queue) {
         return queue.observer != null && !queue.isDiscarded() && queue.observer.blocksDispatch();
     }
@@ -26,7 +26,7 @@ public final class ObservedQueue {
     /** Removes a queue's observer. */
     public static void release(MessageQueue queue) {
         queue.observer = null;
-        for (Lane lane : queue.lanes) {
+        for (PriorityLane lane : queue.lanes) {
             if (lane != null) {
                 lane.observe(null, 0);
             }
@@ -38,9 +38,9 @@ public final class ObservedQueue {
      *
      * @return how many were scanned, including removed ones; less than the limit if none is left
      */
-    public int scan(int limit, EntryVisitor visitor) {
+    public int scan(int limit, QueueEntryVisitor visitor) {
         int count = 0;
-        for (Lane lane : queue.lanes) {
+        for (PriorityLane lane : queue.lanes) {
             if (lane != null && count < limit) {
                 count += scan(lane, limit - count, visitor);
             }
@@ -48,10 +48,10 @@ public final class ObservedQueue {
         return count;
     }
 
-    private int scan(Lane lane, int limit, EntryVisitor visitor) {
+    private int scan(PriorityLane lane, int limit, QueueEntryVisitor visitor) {
         int count = 0;
-        EntryChunk chunk = lane.chunkAt(lane.observedNumber());
-        int index = chunk == null ? 0 : chunk.indexBehind(lane.observedNumber());
+        QueueEntryChunk chunk = lane.chunkAt(lane.observedNumber());
+        int index = chunk == null ? 0 : chunk.indexAfter(lane.observedNumber());
         while (chunk != null && count < limit) {
             if (index == chunk.size()) {
                 chunk = lane.chunkAfter(chunk.lastNumber());
@@ -70,8 +70,8 @@ public final class ObservedQueue {
 
     /** Whether the message with this number is in the queue; {@link #chunk} and {@link #index} then identify it. */
     public boolean find(long number) {
-        for (Lane lane : queue.lanes) {
-            EntryChunk chunk = lane == null ? null : lane.chunkAt(number);
+        for (PriorityLane lane : queue.lanes) {
+            QueueEntryChunk chunk = lane == null ? null : lane.chunkAt(number);
             int index = chunk == null ? -1 : chunk.indexOf(number);
             if (index >= 0 && !chunk.isGone(index)) {
                 foundChunk = chunk;
@@ -83,7 +83,7 @@ public final class ObservedQueue {
     }
 
     /** The chunk of the entry that was found last. */
-    public EntryChunk chunk() {
+    public QueueEntryChunk chunk() {
         return foundChunk;
     }
 

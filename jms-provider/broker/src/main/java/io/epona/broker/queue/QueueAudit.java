@@ -10,7 +10,7 @@ public final class QueueAudit {
     private final MessageQueue queue;
     private final boolean isServed;
     private final Consumer<String> report;
-    private final Map<EntryChunk, BitSet> held = new IdentityHashMap<>(1);
+    private final Map<QueueEntryChunk, BitSet> held = new IdentityHashMap<>(1);
     private long messages;
     private long bytes;
     private long delayed;
@@ -31,7 +31,7 @@ public final class QueueAudit {
     }
 
     /** Counts an entry that a consumer or a branch holds. Each entry in flight has exactly one holder. */
-    public void addInFlight(EntryChunk chunk, int index) {
+    public void addInFlight(QueueEntryChunk chunk, int index) {
         BitSet indexes = held.computeIfAbsent(chunk, key -> new BitSet());
         if (indexes.get(index)) {
             report("message has two holders", chunk, index);
@@ -60,7 +60,7 @@ public final class QueueAudit {
         compare("consumer count", queue.consumerCount(), consumers);
     }
 
-    private void count(EntryChunk chunk) {
+    private void count(QueueEntryChunk chunk) {
         long live = 0;
         long keptLength = 0;
         for (int i = 0; i < chunk.size(); i++) {
@@ -70,15 +70,15 @@ public final class QueueAudit {
             live++;
             keptLength += chunk.share(i);
             bytes += chunk.length(i);
-            delayed += chunk.state(i) == EntryState.DELAYED ? 1 : 0;
+            delayed += chunk.state(i) == QueueEntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
-            if (isServed && chunk.deadlineMs(i) != Deadlines.NEVER && chunk.heapIndex() == Deadlines.NOWHERE) {
+            if (isServed && chunk.deadlineMs(i) != ChunkDeadlineHeap.NEVER && chunk.heapIndex() == ChunkDeadlineHeap.NOT_IN_HEAP) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }
         }
         messages += live;
         compare("entry count of a chunk", chunk.liveCount(), live);
-        compare("live length of a chunk", chunk.keptLength(), keptLength);
+        compare("live length of a chunk", chunk.retainedBytes(), keptLength);
     }
 
     private void compare(String counter, long live, long recomputed) {
@@ -87,7 +87,7 @@ public final class QueueAudit {
         }
     }
 
-    private void report(String problem, EntryChunk chunk, int index) {
+    private void report(String problem, QueueEntryChunk chunk, int index) {
         report.accept(problem + ": queue=" + queue.name() + " number=" + chunk.number(index));
     }
 }

@@ -7,9 +7,9 @@ public final class QueueConsumer {
     private final MessageQueue queue;
     private final DeliveryTarget target;
     /** Null unless the consumer has a selector. */
-    private final SelectiveCursor cursor;
+    private final SelectorCursor cursor;
 
-    private final InFlight inFlight = new InFlight();
+    private final InFlightDeliveries inFlight = new InFlightDeliveries();
 
     private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
     private long creditMessages;
@@ -34,7 +34,7 @@ public final class QueueConsumer {
     private LongHeap offers;
 
     private boolean takesGroupsSingly;
-    private boolean saysWhenStarved;
+    private boolean reportsStarvation;
     private boolean isStarved;
     /** Whether its session has resumed an XA branch that consumed messages of its groups. */
     private boolean isInResumedBranch;
@@ -49,7 +49,7 @@ public final class QueueConsumer {
      *
      * @param filter selects its messages; null for all
      */
-    public QueueConsumer(MessageQueue queue, DeliveryTarget target, EntryFilter filter) {
+    public QueueConsumer(MessageQueue queue, DeliveryTarget target, QueueEntryFilter filter) {
         this.queue = queue;
         this.target = target;
         this.cursor = filter == null ? null : queue.cursor(filter, this);
@@ -63,7 +63,7 @@ public final class QueueConsumer {
     public void setPriority(int newPriority) {
         priority = newPriority;
         if (newPriority != 0) {
-            queue.line().beginPriorities();
+            queue.dispatcher().enablePriorities();
         }
     }
 
@@ -81,7 +81,7 @@ public final class QueueConsumer {
         creditMessages = Math.min(inFlightLimit, creditMessages + messages);
         windowMessages = Math.max(windowMessages, creditMessages);
         creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
-        queue.lineUp(this);
+        queue.enqueueConsumer(this);
     }
 
     /** Revokes all credit, for example when the client starts over. */
@@ -98,7 +98,7 @@ public final class QueueConsumer {
     /** Starts delivery. */
     public void activate() {
         isActive = true;
-        queue.lineUp(this);
+        queue.enqueueConsumer(this);
     }
 
     /** Whether delivery is started. */
@@ -139,17 +139,17 @@ public final class QueueConsumer {
     }
 
     /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */
-    public void takeInFlight(long from, long to, EntryVisitor visitor) {
+    public void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
         boolean wasFull = inFlight.count() >= inFlightLimit;
         isStarved = false;
         inFlight.take(from, to, visitor);
         if (wasFull) {
             // The consumer was dequeued with credit left, so its client has no reason to grant more.
-            queue.lineUp(this);
+            queue.enqueueConsumer(this);
         }
     }
 
-    /** See {@link Prefetch}. */
+    /** See {@link CpuCachePrefetcher}. */
     int prefetch() {
         return inFlight.prefetch() + target.prefetch();
     }
@@ -158,11 +158,11 @@ public final class QueueConsumer {
         return cursor != null;
     }
 
-    SelectiveCursor cursor() {
+    SelectorCursor cursor() {
         return cursor;
     }
 
-    boolean canTake() {
+    boolean canAccept() {
         return isActive
                 && creditMessages > 0
                 && creditBytes > 0
@@ -182,7 +182,7 @@ public final class QueueConsumer {
         this.isInLine = isInLine;
     }
 
-    void deliver(EntryChunk chunk, int index, long nowMs) {
+    void deliver(QueueEntryChunk chunk, int index, long nowMs) {
         if (inFlight.count() == 0) {
             busySinceMs = nowMs;
         }
@@ -197,10 +197,10 @@ public final class QueueConsumer {
      * Adopts a delivery that is already in flight: one taken from another consumer, or held by a resuming client. Its
      * id must be higher than all ids in flight.
      */
-    public void hold(long deliveryId, EntryChunk chunk, int index) {
+    public void hold(long deliveryId, QueueEntryChunk chunk, int index) {
         inFlight.add(deliveryId, chunk, index);
         if (isAttached) {
-            queue.line().onHeld(this, chunk, index);
+            queue.dispatcher().onHeld(this, chunk, index);
         }
     }
 
@@ -208,19 +208,19 @@ public final class QueueConsumer {
      * Configures the handling of message groups.
      *
      * @param singly whether the consumer may hold only one message per group, because it feeds several sessions
-     * @param canSayWhenStarved whether its client reports starvation through {@link #starve}
+     * @param canReportStarvation whether its client reports starvation through {@link #onStarved}
      */
-    public void treatGroups(boolean singly, boolean canSayWhenStarved) {
+    public void configureGroups(boolean singly, boolean canReportStarvation) {
         takesGroupsSingly = singly;
-        saysWhenStarved = canSayWhenStarved;
+        reportsStarvation = canReportStarvation;
     }
 
     /** Called when the application waits for another message before settling the ones that it holds. */
-    public void starve() {
+    public void onStarved() {
         isStarved = true;
         // The consumer may have millions in flight, and report starvation every time it waits.
-        if (queue.line().groups() != null && queue.line().groups().hasPassed()) {
-            inFlight.forEach(queue.line().groups()::onStarved);
+        if (queue.dispatcher().groups() != null && queue.dispatcher().groups().hasSkipped()) {
+            inFlight.forEach(queue.dispatcher().groups()::onStarved);
         }
     }
 
@@ -230,7 +230,7 @@ public final class QueueConsumer {
 
     /** Whether the consumer will settle its messages of a group without receiving more of them. */
     boolean maySettleFirst() {
-        return saysWhenStarved && !isStarved && !isInResumedBranch;
+        return reportsStarvation && !isStarved && !isInResumedBranch;
     }
 
     void setInResumedBranch(boolean isResumed) {
@@ -268,11 +268,11 @@ public final class QueueConsumer {
 
     /** Whether the queue is exclusive and another consumer owns it or still has to settle messages. */
     public boolean isStandby() {
-        return queue.line().isStandby(this);
+        return queue.dispatcher().isStandby(this);
     }
 
     /** Visits the in-flight entries. */
-    public void forEachInFlight(EntryVisitor visitor) {
+    public void forEachInFlight(QueueEntryVisitor visitor) {
         inFlight.forEach(visitor);
     }
 }

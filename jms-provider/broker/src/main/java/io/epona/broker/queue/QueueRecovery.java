@@ -20,7 +20,7 @@ public final class QueueRecovery {
     /** Sets the group of a message that has been restored. */
     public void restoreGroup(long messageNumber, int priority, long group) {
         isGrouped = true;
-        queue.show(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
+        queue.visit(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
     }
 
     /**
@@ -36,25 +36,25 @@ public final class QueueRecovery {
     }
 
     /** Restores the delivery count and, unless 0, the redelivery time of a requeued message, if it is present. */
-    public void restoreReturn(long messageNumber, int deliveryCount, long dueMs) {
-        Lane lane = queue.laneOf(messageNumber);
+    public void restoreRequeued(long messageNumber, int deliveryCount, long dueMs) {
+        PriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
-            lane.foundChunk().restoreReturn(lane.foundIndex(), deliveryCount, dueMs);
+            lane.foundChunk().restoreRequeued(lane.foundIndex(), deliveryCount, dueMs);
         }
     }
 
     /** Removes the message with this number, if it is present. */
     public void removeNumber(long messageNumber) {
-        Lane lane = queue.laneOf(messageNumber);
+        PriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
-            queue.takeOut(lane.foundChunk(), lane.foundIndex());
+            queue.removeEntry(lane.foundChunk(), lane.foundIndex());
         }
     }
 
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
         System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
-        for (Lane lane : queue.lanes) {
+        for (PriorityLane lane : queue.lanes) {
             if (lane != null) {
                 lane.moveTo(queue, queue.deadlines);
             }
@@ -70,13 +70,13 @@ public final class QueueRecovery {
         queue.shrinkIfIdle();
         recoveredCount = queue.messageCount;
         queue.delayedCount = 0;
-        for (Lane lane : queue.lanes) {
+        for (PriorityLane lane : queue.lanes) {
             if (lane != null) {
                 queue.delayedCount += lane.rewind(nowMs);
             }
         }
         if (isGrouped && queue.messageCount > 0) {
-            queue.forEach(Groups.begin(queue.lanes, queue.line(), queue::wake)::restore);
+            queue.forEach(MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue::wake)::restore);
         }
     }
 }

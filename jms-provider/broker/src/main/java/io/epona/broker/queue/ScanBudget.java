@@ -5,8 +5,8 @@ package io.epona.broker.queue;
  * read, costs more and grows with the size. The last operation may exceed the budget.
  */
 public final class ScanBudget {
-    private static final int FULL = 16_000;
-    private static final int LEAST = 500;
+    private static final int MAX_BUDGET = 16_000;
+    private static final int MIN_BUDGET = 500;
     private static final int MESSAGE_COST = 16;
     private static final int BYTES_PER_UNIT_SHIFT = 8;
 
@@ -19,7 +19,7 @@ public final class ScanBudget {
      *     many, about thirty
      */
     public void refill(int sharers) {
-        remaining = Math.max(LEAST, FULL / Math.max(1, sharers));
+        remaining = Math.max(MIN_BUDGET, MAX_BUDGET / Math.max(1, sharers));
     }
 
     /** Whether the scan should stop. */

@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.delivery.Publisher;
-import io.epona.broker.destination.Sender;
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.effects.BranchAcknowledgedDecoder;
 import io.epona.broker.effects.BranchCompletedDecoder;
 import io.epona.broker.effects.BranchForgottenDecoder;
@@ -14,10 +14,10 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageMemory;
-import io.epona.broker.transaction.Branch;
-import io.epona.broker.transaction.BranchStore;
-import io.epona.broker.transaction.BranchWork;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.broker.transaction.XaBranchStore;
+import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.protocol.BranchXid;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
@@ -31,18 +31,18 @@ import org.slf4j.LoggerFactory;
 /** Restores prepared XA branches, and the outcomes of completed ones, from the effects in the journal. */
 public final class BranchRecovery {
     private static final Logger LOGGER = LoggerFactory.getLogger(BranchRecovery.class);
-    private static final BranchWork.Send UNKNOWN_SEND = new BranchWork.Send(null, null);
+    private static final XaBranchWork.XaBranchSend UNKNOWN_SEND = new XaBranchWork.XaBranchSend(null, null);
 
-    private final BranchStore store;
-    private final MessageMemory memory;
-    private final Publisher publisher;
-    private final PendingRecovery pending;
+    private final XaBranchStore store;
+    private final InMemoryMessageStore memory;
+    private final MessagePublisher publisher;
+    private final LargeTransactionRecovery pending;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     /** The work read so far for each branch number. The prepare record of a branch comes last. */
-    private final Long2ObjectHashMap<Work> works = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<RecoveredWork> works = new Long2ObjectHashMap<>();
 
-    private static final class Work {
-        private final BranchWork sent;
+    private static final class RecoveredWork {
+        private final XaBranchWork sent;
         /** The numbers of the messages that the branch consumed, by queue. */
         private final Map<Integer, LongArrayList> locked = new HashMap<>();
 
@@ -52,7 +52,7 @@ public final class BranchRecovery {
 
         private BranchXid xid;
 
-        private Work(BranchWork sent, long position) {
+        private RecoveredWork(XaBranchWork sent, long position) {
             this.sent = sent;
             this.position = position;
         }
@@ -60,12 +60,12 @@ public final class BranchRecovery {
 
     /** Looks up queues by number once all are recovered. */
     @FunctionalInterface
-    interface Queues {
+    interface QueueLookup {
         /** Returns null if the queue was deleted. */
         MessageQueue byNumber(int number);
     }
 
-    public BranchRecovery(BranchStore store, MessageMemory memory, Publisher publisher, PendingRecovery pending) {
+    public BranchRecovery(XaBranchStore store, InMemoryMessageStore memory, MessagePublisher publisher, LargeTransactionRecovery pending) {
         this.pending = pending;
         this.store = store;
         this.memory = memory;
@@ -92,12 +92,12 @@ public final class BranchRecovery {
         return true;
     }
 
-    private Work work(long branch, long position) {
-        Work work = works.get(branch);
+    private RecoveredWork work(long branch, long position) {
+        RecoveredWork work = works.get(branch);
         if (work == null || work.xid != null) {
             // Compaction or a checkpoint repeats all records of the branch.
             drop(branch);
-            work = new Work(store.newWork(), position);
+            work = new RecoveredWork(store.newWork(), position);
             works.put(branch, work);
             publisher.resumeAfter(branch);
         }
@@ -105,7 +105,7 @@ public final class BranchRecovery {
     }
 
     private void drop(long branch) {
-        Work work = works.remove(branch);
+        RecoveredWork work = works.remove(branch);
         if (work != null) {
             work.sent.clear();
         }
@@ -113,7 +113,7 @@ public final class BranchRecovery {
 
     private void addSent(DirectBuffer buffer, int offset, long position) {
         BranchSentDecoder effect = new BranchSentDecoder().wrapAndApplyHeader(buffer, offset, header);
-        Work work = work(effect.branch(), position);
+        RecoveredWork work = work(effect.branch(), position);
         int length = effect.messageLength();
         int start = effect.limit() + BranchSentDecoder.messageHeaderLength();
         work.sent.addSent(memory.store(new StoredMessage(buffer, start, length, effect.checksum())), UNKNOWN_SEND);
@@ -144,10 +144,10 @@ public final class BranchRecovery {
         LongArrayList producers = new LongArrayList();
         effect.producers().forEach(producer -> producers.addLong(producer.producerId()));
         BranchXid xid = BranchXid.of(formatId, globalId(effect), qualifier(effect));
-        Work work = work(number, position);
+        RecoveredWork work = work(number, position);
         work.xid = xid;
-        Branch branch =
-                new Branch(xid, new BranchEffects.Origin(connection, effect.clientId(), startedMs), 0, work.sent);
+        XaBranch branch =
+                new XaBranch(xid, new BranchEffects.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
         producers.forEachLong(branch::addProducer);
         work.sent.restoreSender(senderOf(branch));
         branch.prepare(number, preparedMs);
@@ -156,8 +156,8 @@ public final class BranchRecovery {
         store.recordedAt(branch, work.position, position);
     }
 
-    private static Sender senderOf(Branch branch) {
-        return new Sender(branch.origin().connection(), branch.origin().clientId());
+    private static SenderIdentity senderOf(XaBranch branch) {
+        return new SenderIdentity(branch.origin().connection(), branch.origin().clientId());
     }
 
     private static byte[] globalId(BranchPreparedDecoder effect) {
@@ -179,7 +179,7 @@ public final class BranchRecovery {
         byte[] qualifier = new byte[effect.qualifierLength()];
         effect.getQualifier(qualifier, 0, qualifier.length);
         BranchXid xid = BranchXid.of(effect.formatId(), globalId, qualifier);
-        Branch branch = store.find(xid);
+        XaBranch branch = store.find(xid);
         if (branch != null) {
             drop(branch.number());
             store.remove(branch);
@@ -196,7 +196,7 @@ public final class BranchRecovery {
         store.outcomes().remove(BranchXid.of(effect.formatId(), globalId, qualifier));
     }
 
-    private void claim(Branch branch, long number) {
+    private void claim(XaBranch branch, long number) {
         LargeTransaction transaction = pending.claim(number);
         if (transaction == null) {
             LOGGER.warn("messages of an in-doubt transaction are lost: xid={} transaction={}", branch.xid(), number);
@@ -205,7 +205,7 @@ public final class BranchRecovery {
         }
     }
 
-    private static void lock(Branch branch, MessageQueue queue, LongArrayList messageNumbers) {
+    private static void lock(XaBranch branch, MessageQueue queue, LongArrayList messageNumbers) {
         if (queue != null) {
             messageNumbers.forEachLong(number ->
                     HeldMessageLocks.lockNumber(queue, number, (chunk, index) -> branch.work().addConsumed(queue, chunk, index)));
@@ -213,10 +213,10 @@ public final class BranchRecovery {
     }
 
     /** Called after the whole journal is read: locks the messages that prepared branches consumed. */
-    void finish(Queues queues, long nowMs) {
+    void finish(QueueLookup queues, long nowMs) {
         store.outcomes().finishRecovery(nowMs);
-        for (Branch branch : store.all()) {
-            Work work = works.get(branch.number());
+        for (XaBranch branch : store.all()) {
+            RecoveredWork work = works.get(branch.number());
             work.larges.forEachLong(number -> claim(branch, number));
             work.locked.forEach((number, messages) -> lock(branch, queues.byNumber(number), messages));
             LOGGER.info(

@@ -1,24 +1,24 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.destination.Destinations;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.StateAudit;
-import io.epona.journal.JournalSegment.References;
+import io.epona.journal.JournalSegment.SegmentReferences;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Feeds everything in the broker's state that holds references into a {@link StateAudit}. */
 public final class BrokerAudit {
     private final BrokerState state;
-    private final References journal;
-    private final List<MessageQueue> nameless;
+    private final SegmentReferences journal;
+    private final List<MessageQueue> unknownQueues;
 
-    /** @param nameless the queues for which recovery found messages but no creation record */
-    public BrokerAudit(BrokerState state, References journal, List<MessageQueue> nameless) {
+    /** @param unknownQueues the queues for which recovery found messages but no creation record */
+    public BrokerAudit(BrokerState state, SegmentReferences journal, List<MessageQueue> unknownQueues) {
         this.state = state;
         this.journal = journal;
-        this.nameless = nameless;
+        this.unknownQueues = unknownQueues;
     }
 
     /**
@@ -41,10 +41,10 @@ public final class BrokerAudit {
     }
 
     private void addDestinations(StateAudit audit) {
-        Destinations destinations = state.destinations();
+        DestinationRegistry destinations = state.destinations();
         destinations.durableQueues().forEach(audit::addQueue);
         destinations.temporaries().forEachQueue(audit::addQueue);
-        nameless.forEach(audit::addUnserved);
+        unknownQueues.forEach(audit::addUnserved);
         for (Topic topic : destinations.topics()) {
             topic.ownSubscriptions().forEach(audit::addQueue);
         }

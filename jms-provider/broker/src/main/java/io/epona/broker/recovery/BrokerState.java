@@ -1,68 +1,68 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.delivery.Publisher;
-import io.epona.broker.delivery.Stores;
-import io.epona.broker.destination.Destinations;
-import io.epona.broker.destination.Policies;
-import io.epona.broker.destination.Targets;
-import io.epona.broker.history.History;
-import io.epona.broker.queue.Deadlines;
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.MessageStorage;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.SendTargetRegistry;
+import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.queue.ChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.schedule.Schedules;
+import io.epona.broker.schedule.CronScheduleRegistry;
 import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.LogReferences;
-import io.epona.broker.store.MessageMemory;
-import io.epona.broker.store.Producers;
-import io.epona.broker.store.Recorded;
-import io.epona.broker.transaction.BranchStore;
-import io.epona.broker.transaction.LargeTransactions;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.store.JournaledState;
+import io.epona.broker.transaction.XaBranchStore;
+import io.epona.broker.transaction.LargeTransactionStore;
 import io.epona.journal.Journal;
-import io.epona.journal.JournalSegment.References;
+import io.epona.journal.JournalSegment.SegmentReferences;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /** The broker's state apart from clients. It is stored in the journal and rebuilt by recovery. */
 public record BrokerState(
-        Stores stores,
-        Producers producers,
-        Destinations destinations,
-        Publisher publisher,
-        LargeTransactions large,
-        BranchStore branches,
-        Schedules schedules,
-        History history) {
+        MessageStorage stores,
+        ProducerSequences producers,
+        DestinationRegistry destinations,
+        MessagePublisher publisher,
+        LargeTransactionStore large,
+        XaBranchStore branches,
+        CronScheduleRegistry schedules,
+        HistoryMetadata history) {
     /**
      * Creates an empty state.
      *
      * @param onWork called when a queue may have messages to deliver
      * @param deadlines the timers for messages
      */
-    public static BrokerState begin(
+    public static BrokerState empty(
             CoreSettings settings,
-            Policies policies,
-            Deadlines deadlines,
+            DestinationPolicies policies,
+            ChunkDeadlineHeap deadlines,
             Consumer<MessageQueue> onWork,
             EpochClock clock) {
         EffectWriter effects = new EffectWriter(settings.durability());
-        MessageMemory memory = new MessageMemory(settings.limits().memory());
+        InMemoryMessageStore memory = new InMemoryMessageStore(settings.limits().memory());
         LogReferences references = new LogReferences();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
-        Targets targets = new Targets(policies, clock);
-        Destinations destinations = new Destinations(effects, onWork, deadlines, policies, targets, isAutoCreated);
-        Publisher publisher = new Publisher(destinations, effects, memory, references, settings.isDurable(), clock);
-        History history = new History(effects, publisher::lastNumber, settings.isDurable());
-        LargeTransactions large = new LargeTransactions(effects, references, history);
+        SendTargetRegistry targets = new SendTargetRegistry(policies, clock);
+        DestinationRegistry destinations = new DestinationRegistry(effects, onWork, deadlines, policies, targets, isAutoCreated);
+        MessagePublisher publisher = new MessagePublisher(destinations, effects, memory, references, settings.isDurable(), clock);
+        HistoryMetadata history = new HistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
+        LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
-                new Stores(effects, references, memory, new DamageReports()),
-                new Producers(),
+                new MessageStorage(effects, references, memory, new DamageReports()),
+                new ProducerSequences(),
                 destinations,
                 publisher,
                 large,
-                new BranchStore(settings, memory, large, clock),
-                new Schedules(),
+                new XaBranchStore(settings, memory, large, clock),
+                new CronScheduleRegistry(),
                 history);
     }
 
@@ -76,7 +76,7 @@ public record BrokerState(
     }
 
     /** Counts the references of the recovered messages to the log. */
-    void retainAll(References log) {
+    void retainAll(SegmentReferences log) {
         stores.references().open(log);
         destinations.durableQueues().forEach(stores.references()::retainAll);
         large.retainAll();
@@ -87,7 +87,7 @@ public record BrokerState(
     }
 
     /** The parts that compaction must rewrite before it drops a segment, in dependency order. */
-    public List<Recorded> recorded() {
+    public List<JournaledState> journaledParts() {
         return List.of(effects().format(), destinations.records(), producers, large, branches, schedules, history);
     }
 }

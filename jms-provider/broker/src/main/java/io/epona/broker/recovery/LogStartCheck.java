@@ -1,8 +1,8 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.LogStart;
+import io.epona.broker.store.ExpectedLogStart;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
 
@@ -18,13 +18,13 @@ final class LogStartCheck {
     /**
      * Checks a log that was read in full.
      *
-     * @param start see {@link LogStart#position}
+     * @param start see {@link ExpectedLogStart#position}
      * @param nameless the queues without a creation record
      */
     void requireStart(long start, Iterable<MessageQueue> nameless) throws JournalCorruptException {
         if (oldest.basePosition() > start) {
             throw missing("expectedStart=" + start);
-        } else if (start == LogStart.UNKNOWN && oldest.basePosition() > 0) {
+        } else if (start == ExpectedLogStart.UNKNOWN && oldest.basePosition() > 0) {
             for (MessageQueue queue : nameless) {
                 if (queue.messageCount() > 0) {
                     throw missing("unknownQueue=" + queue.number());
@@ -41,7 +41,7 @@ final class LogStartCheck {
         }
     }
 
-    private void countMissing(EntryChunk chunk) {
+    private void countMissing(QueueEntryChunk chunk) {
         for (int i = 0; i < chunk.size() && chunk.lowestPosition() < oldest.basePosition(); i++) {
             if (!chunk.isGone(i) && chunk.position(i) < oldest.basePosition()) {
                 missingCount++;

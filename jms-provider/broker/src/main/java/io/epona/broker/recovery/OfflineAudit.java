@@ -1,8 +1,8 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.destination.Policies;
-import io.epona.broker.queue.Deadlines;
+import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.queue.ChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -74,13 +74,13 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
     private static List<String> recover(JournalInspection inspection, boolean usesCheckpoint)
             throws IOException, JournalOpenException {
         BrokerState state = emptyState();
-        Recovery recovery = new Recovery(state);
+        BrokerRecovery recovery = new BrokerRecovery(state);
         long endPosition = inspection.recover(usesCheckpoint ? recovery : new WholeLog(recovery));
         recovery.finish(NOW_MS);
-        InspectedLog log = new InspectedLog(inspection.segments(), endPosition);
+        ReadOnlyLogReferences log = new ReadOnlyLogReferences(inspection.segments(), endPosition);
         state.retainAll(log);
         List<String> problems = new ArrayList<>();
-        for (MessageQueue queue : recovery.nameless()) {
+        for (MessageQueue queue : recovery.unknownQueues()) {
             if (queue.messageCount() > 0) {
                 problems.add("messages of an unknown queue cannot be consumed: number=" + queue.number()
                         + " messages=" + queue.messageCount() + " remedy=\"epona journal export\"");
@@ -98,13 +98,13 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                CoreSettings.Transactions.DEFAULT);
-        return BrokerState.begin(
-                settings, new Policies(settings.destinations()), new Deadlines(), queue -> {}, () -> NOW_MS);
+                CoreSettings.XaSettings.DEFAULT);
+        return BrokerState.empty(
+                settings, new DestinationPolicies(settings.destinations()), new ChunkDeadlineHeap(), queue -> {}, () -> NOW_MS);
     }
 
     /** Recovers from the whole log, ignoring the checkpoint. */
-    private record WholeLog(Recovery recovery) implements RecoveryHandler {
+    private record WholeLog(BrokerRecovery recovery) implements RecoveryHandler {
         @Override
         public void onRecord(RecordView view) {
             recovery.onRecord(view);

@@ -35,9 +35,9 @@ public interface Agreement extends AutoCloseable {
     /**
      * Proposes a batch as the leader, and retries until it is committed or the term ends. Never blocks.
      *
-     * @param place the successor of the last proposed batch
+     * @param batchId the successor of the last proposed batch
      */
-    void propose(Place place, byte[] batch);
+    void propose(Place batchId, byte[] batch);
 
     /** This machine's wall clock. */
     default EpochClock clock() {

@@ -26,15 +26,15 @@ final class ClusterClock implements EpochClock {
     /** A smaller clock skew is not logged. */
     private static final long TOLERANCE_MS = 1_000;
 
-    private final EpochClock own;
+    private final EpochClock local;
     private final LongSupplier nanoTime;
     /** When batches began to arrive at the rate at which they were created. */
     private long steadyNs;
 
     private long steadyOffsetMs;
-    private boolean hasHeard;
-    private long heardNs;
-    private long heardMs;
+    private boolean hasLeaderTime;
+    private long receivedNs;
+    private long lastLeaderMs;
     /** Null until this node has taken over from another leader. */
     private volatile Start start;
 
@@ -51,15 +51,15 @@ final class ClusterClock implements EpochClock {
      *
      * @param nanoTime as {@link System#nanoTime}
      */
-    ClusterClock(EpochClock own, LongSupplier nanoTime) {
-        this.own = own;
+    ClusterClock(EpochClock local, LongSupplier nanoTime) {
+        this.local = local;
         this.nanoTime = nanoTime;
     }
 
     @Override
     public long time() {
         Start from = start;
-        long ownMs = own.time();
+        long ownMs = local.time();
         if (from == null) {
             return ownMs;
         }
@@ -75,29 +75,29 @@ final class ClusterClock implements EpochClock {
     }
 
     /** Records the leader's timestamp from a batch that has just arrived. */
-    void hear(long leaderMs) {
-        heardNs = nanoTime.getAsLong();
-        heardMs = leaderMs;
-        long offsetMs = leaderMs - TimeUnit.NANOSECONDS.toMillis(heardNs);
-        if (!hasHeard || Math.abs(offsetMs - steadyOffsetMs) > JITTER_MS) {
-            hasHeard = true;
-            steadyNs = heardNs;
+    void onLeaderTime(long leaderMs) {
+        receivedNs = nanoTime.getAsLong();
+        lastLeaderMs = leaderMs;
+        long offsetMs = leaderMs - TimeUnit.NANOSECONDS.toMillis(receivedNs);
+        if (!hasLeaderTime || Math.abs(offsetMs - steadyOffsetMs) > JITTER_MS) {
+            hasLeaderTime = true;
+            steadyNs = receivedNs;
             steadyOffsetMs = offsetMs;
         }
     }
 
     /** Continues from the time of the last known leader; called when this node is elected. */
-    void takeOver() {
-        if (!hasHeard) {
+    void onElected() {
+        if (!hasLeaderTime) {
             return;
         }
         long nowNs = nanoTime.getAsLong();
-        long leaderMs = heardMs + TimeUnit.NANOSECONDS.toMillis(nowNs - heardNs);
+        long leaderMs = lastLeaderMs + TimeUnit.NANOSECONDS.toMillis(nowNs - receivedNs);
         // Batches replayed during catch-up may be hours old. They arrive in a burst, not at their original rate.
-        boolean wasLive = heardNs - steadyNs >= STEADY_NS;
+        boolean wasLive = receivedNs - steadyNs >= STEADY_NS;
         start = new Start(nowNs, leaderMs, wasLive);
-        hasHeard = false;
-        long aheadMs = own.time() - leaderMs;
+        hasLeaderTime = false;
+        long aheadMs = local.time() - leaderMs;
         if (aheadMs < -TOLERANCE_MS) {
             LOGGER.warn("clock is behind the previous leader's, synchronize it: lagMs={}", -aheadMs);
         } else if (wasLive && aheadMs > TOLERANCE_MS) {

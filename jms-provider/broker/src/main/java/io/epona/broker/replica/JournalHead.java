@@ -7,7 +7,7 @@ package io.epona.broker.replica;
  * @param clusterId 0 until the cluster has activated effects version 8
  * @param hash over the contents of all batches since then, in their order
  */
-public record JournalHead(Place place, long logPosition, long clusterId, long hash) {
+public record JournalHead(Place batchId, long logPosition, long clusterId, long hash) {
     /** Of a journal that has no batch of its cluster yet. */
     public static final JournalHead START = new JournalHead(Place.START, 0, 0, 0);
 }

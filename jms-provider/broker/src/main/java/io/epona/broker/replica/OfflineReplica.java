@@ -11,9 +11,9 @@ import org.agrona.concurrent.SystemEpochClock;
 
 /** Applies batches to the journal of a stopped node, without a broker. Not thread-safe. */
 public final class OfflineReplica implements AutoCloseable {
-    private final Progress progress = new Progress(view -> {}, new LogMarks(Integer.MAX_VALUE));
+    private final ReplicationProgress progress = new ReplicationProgress(view -> {}, new BatchPositionIndex(Integer.MAX_VALUE));
     private final SegmentJournal files;
-    private final Standby standby;
+    private final FollowerJournal standby;
 
     /** Locks the journal and reads all of it. */
     public OfflineReplica(Path directory) throws JournalOpenException {
@@ -29,7 +29,7 @@ public final class OfflineReplica implements AutoCloseable {
                 // The next write or the close throws.
             }
         });
-        standby = new Standby(
+        standby = new FollowerJournal(
                 directory, files, view -> {}, progress, new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime));
     }
 
@@ -42,8 +42,8 @@ public final class OfflineReplica implements AutoCloseable {
      *
      * @throws ResyncException if it does not continue the journal
      */
-    public void apply(Place place, DirectBuffer batch, int length, long logPosition) {
-        standby.onBatch(place, batch, 0, length, logPosition);
+    public void apply(Place batchId, DirectBuffer batch, int length, long logPosition) {
+        standby.onBatch(batchId, batch, 0, length, logPosition);
     }
 
     /** Makes all of the journal the initial state of a new cluster, whose terms and positions start at zero. */

@@ -11,11 +11,11 @@ import java.util.function.BooleanSupplier;
  *
  * @param release unpins them, and returns whether they stayed as they were
  */
-public record PinnedJournal(List<HeldFile> files, BooleanSupplier release) {
+public record PinnedJournal(List<ResyncFile> files, BooleanSupplier release) {
     static PinnedJournal of(Path directory, SegmentJournal journal) throws IOException {
         BooleanSupplier release = journal.pinSegments();
         try {
-            return new PinnedJournal(HeldFile.ofJournal(directory, journal.durablePosition()), release);
+            return new PinnedJournal(ResyncFile.ofJournal(directory, journal.durablePosition()), release);
         } catch (IOException | RuntimeException e) {
             release.getAsBoolean();
             throw e;

@@ -35,23 +35,23 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private static final int MARKS_PER_SEGMENT = 16;
     private static final long NOT_ELECTED = -1;
 
-    private final Agreement agreement;
+    private final Agreement consensus;
     private final long scrubRate;
     private Membership membership = Membership.OUT;
     private boolean isClosed;
     private Throwable failure;
     /** Null unless the node is a follower. */
-    private Standby standby;
+    private FollowerJournal standby;
     /** The term to lead once the thread in {@link #open} has woken up. */
     private long electedTerm = NOT_ELECTED;
     /** Null unless the node is the leader. */
     private volatile ReplicatedJournal leading;
 
     /** Null while the files are closed. */
-    private Standby files;
+    private FollowerJournal files;
 
     private DurabilityListener broker;
-    private Place place = Place.START;
+    private Place batchId = Place.START;
     private int lossCount;
     /** The journal position that must be fsynced for the last snapshot, and the matching Raft log position. */
     private long snapshotEnd;
@@ -59,7 +59,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     private long snapshotLogPosition;
     private long syncedLogPosition;
     /** Of the journal that was opened last; null before the first. */
-    private volatile Progress progress;
+    private volatile ReplicationProgress progress;
 
     private volatile int commonEffectsVersion = EffectsFormat.BASELINE;
     private final ClusterClock clock;
@@ -71,10 +71,10 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     /** @param scrubRate see {@link #scrubRate} */
-    public Replica(Agreement agreement, long scrubRate) {
+    public Replica(Agreement consensus, long scrubRate) {
         this.scrubRate = scrubRate;
-        this.agreement = agreement;
-        this.clock = new ClusterClock(agreement.clock(), System::nanoTime);
+        this.consensus = consensus;
+        this.clock = new ClusterClock(consensus.clock(), System::nanoTime);
     }
 
     /**
@@ -87,11 +87,11 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     public Journal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
         admit(config.directory());
-        Progress recovered = new Progress(onRecovered, new LogMarks(config.segmentLength() / MARKS_PER_SEGMENT));
+        ReplicationProgress recovered = new ReplicationProgress(onRecovered, new BatchPositionIndex(config.segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal opened = SegmentJournal.open(config, recovered, new FilesListener());
         Journal journal = null;
         try {
-            journal = follow(new Standby(config.directory(), opened, onRecovered, recovered, clock), listener);
+            journal = follow(new FollowerJournal(config.directory(), opened, onRecovered, recovered, clock), listener);
             return journal;
         } finally {
             if (journal == null) {
@@ -107,7 +107,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             }
         }
         try {
-            agreement.admit(journal);
+            consensus.admit(journal);
         } catch (IOException e) {
             throw cannotJoin(e);
         }
@@ -130,7 +130,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             if (cause instanceof JournalCorruptException
                     || cause instanceof JournalFailedException failed && failed.isDamage()) {
                 boolean isPossible =
-                        agreement.resync(new ResyncException(ResyncReason.JOURNAL_DAMAGED, cause.getMessage()));
+                        consensus.resync(new ResyncException(ResyncReason.JOURNAL_DAMAGED, cause.getMessage()));
                 if (isPossible) {
                     onLeft();
                 }
@@ -163,21 +163,21 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
     }
 
-    private synchronized Journal follow(Standby newStandby, DurabilityListener listener) throws JournalOpenException {
+    private synchronized Journal follow(FollowerJournal newStandby, DurabilityListener listener) throws JournalOpenException {
         progress = newStandby.progress();
-        LOGGER.info("node follows: place={} logPosition={}", progress.place(), progress.logPosition());
+        LOGGER.info("node follows: place={} logPosition={}", progress.batchId(), progress.logPosition());
         standby = newStandby;
         files = newStandby;
         notifyAll();
         try {
-            if (membership == Membership.ADMITTED && !isOver()) {
+            if (membership == Membership.ADMITTED && !isStopped()) {
                 membership = Membership.JOINED;
-                agreement.join(this, progress.logPosition());
+                consensus.join(this, progress.logPosition());
             }
             while (electedTerm == NOT_ELECTED && isMember()) {
                 wait();
             }
-            if (isOver()) {
+            if (isStopped()) {
                 throw new JournalOpenException(
                         failure == null ? "node was stopped while it was a follower" : "node failed: cause=" + failure,
                         failure);
@@ -186,7 +186,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
                 throw new JournalOpenException("node closes its files to resync", null);
             }
             broker = listener;
-            leading = new ReplicatedJournal(newStandby, electedTerm, agreement, clock, listener, this::release);
+            leading = new ReplicatedJournal(newStandby, electedTerm, consensus, clock, listener, this::release);
             return leading;
         } catch (IOException e) {
             throw cannotJoin(e);
@@ -204,17 +204,17 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         return new JournalOpenException("node cannot join its cluster: cause=" + cause.getMessage(), cause);
     }
 
-    private boolean isOver() {
+    private boolean isStopped() {
         return isClosed || failure != null;
     }
 
     private boolean isMember() {
-        return membership == Membership.JOINED && !isOver();
+        return membership == Membership.JOINED && !isStopped();
     }
 
     /** The consensus layer of this node. */
-    public Agreement agreement() {
-        return agreement;
+    public Agreement consensus() {
+        return consensus;
     }
 
     /** The clock for a broker on this node. */
@@ -224,7 +224,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
 
     @Override
     public int activeEffectsVersion() {
-        Progress current = progress;
+        ReplicationProgress current = progress;
         return current == null ? EffectsFormat.BASELINE : current.effectsVersion();
     }
 
@@ -245,8 +245,8 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     /** The last batch that this node has. */
-    public synchronized Place place() {
-        return place;
+    public synchronized Place batchId() {
+        return batchId;
     }
 
     /** How often this node has lost the leadership, or has closed its files to resync. */
@@ -260,16 +260,16 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         onDeposed();
         // A member may have been downgraded since this node last led.
         commonEffectsVersion = EffectsFormat.BASELINE;
-        if (isLeader && awaitLife()) {
+        if (isLeader && awaitOpenJournal()) {
             standby.requireCommitted();
-            clock.takeOver();
+            clock.onElected();
             electedTerm = term;
             notifyAll();
         }
     }
 
     /** Waits until the journal is open, as follower or leader; returns false if the node has left the cluster. */
-    private boolean awaitLife() {
+    private boolean awaitOpenJournal() {
         boolean wasInterrupted = false;
         while (standby == null && leading == null && isMember()) {
             try {
@@ -285,20 +285,20 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     }
 
     @Override
-    public synchronized void onBatch(Place newPlace, DirectBuffer batch, int offset, int length, long logPosition) {
-        if (!awaitLife()) {
+    public synchronized void onBatch(Place newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
+        if (!awaitOpenJournal()) {
             return;
         } else if (leading != null) {
-            leading.onAgreed(newPlace, logPosition);
+            leading.onCommitted(newBatchId, logPosition);
         } else {
-            standby.onBatch(newPlace, batch, offset, length, logPosition);
+            standby.onBatch(newBatchId, batch, offset, length, logPosition);
         }
-        place = newPlace;
+        batchId = newBatchId;
     }
 
     @Override
     public synchronized void onSnapshot(long logPosition) {
-        if (awaitLife()) {
+        if (awaitOpenJournal()) {
             snapshotEnd = leading != null ? leading.sync() : standby.sync();
             // Not the snapshot's own position, which a restart would not find in the journal.
             snapshotLogPosition = leading != null ? leading.recordedLogPosition() : progress.logPosition();
@@ -317,7 +317,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
 
     @Override
     public PinnedJournal pinJournal() throws IOException {
-        Standby open;
+        FollowerJournal open;
         synchronized (this) {
             open = files;
         }
@@ -329,7 +329,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
 
     @Override
     public JournalHead head() {
-        Progress current = progress;
+        ReplicationProgress current = progress;
         return current == null ? JournalHead.START : current.head();
     }
 
@@ -371,7 +371,7 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     public void onFailed(Throwable cause) {
         DurabilityListener served;
         synchronized (this) {
-            if (isOver()) {
+            if (isStopped()) {
                 return;
             }
             failure = cause;
@@ -391,6 +391,6 @@ public final class Replica implements Agreement.Member, AutoCloseable {
             isClosed = true;
             notifyAll();
         }
-        agreement.close();
+        consensus.close();
     }
 }

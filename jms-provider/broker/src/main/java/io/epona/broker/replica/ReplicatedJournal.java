@@ -8,10 +8,10 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.NoCheckpoint;
+import io.epona.journal.DiscardingCheckpointWriter;
 import io.epona.journal.RecordView;
 import io.epona.journal.SegmentJournal;
-import io.epona.journal.timing.Durations;
+import io.epona.journal.timing.DurationHistogram;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,23 +26,23 @@ import org.agrona.MutableDirectBuffer;
  */
 final class ReplicatedJournal implements Journal {
     /** A leader that paused for less than this cannot have been replaced. */
-    private static final long CERTAIN_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final SegmentJournal files;
-    private final Progress progress;
-    private final Agreement agreement;
+    private final ReplicationProgress progress;
+    private final Agreement consensus;
     private final ClusterClock clock;
     private final DurabilityListener listener;
     private final Consumer<ReplicatedJournal> onClose;
     private final long term;
     private final OutgoingBatch batch = new OutgoingBatch();
-    private final Queue<Sealed> proposed = new ConcurrentLinkedQueue<>();
+    private final Queue<ProposedBatch> proposed = new ConcurrentLinkedQueue<>();
     private long sequence;
-    private long lookedNs;
+    private long lastCheckNs;
     /** The batch that must be committed before deliveries may continue. */
-    private long doubtedSequence;
+    private long leadershipCheckSequence;
 
-    private volatile long agreedSequence;
+    private volatile long committedSequence;
     private long sealedPosition;
     private Place dropped = Place.START;
     private int claimedType;
@@ -57,7 +57,7 @@ final class ReplicatedJournal implements Journal {
     private boolean isClosed;
 
     /** A proposed batch, its end position in this journal, and the Raft log position that it records. */
-    private record Sealed(long sequence, long end, long logPosition) {}
+    private record ProposedBatch(long sequence, long end, long logPosition) {}
 
     /**
      * Continues from a follower's state.
@@ -65,17 +65,17 @@ final class ReplicatedJournal implements Journal {
      * @param onClose releases the journal before its files are closed
      */
     ReplicatedJournal(
-            Standby standby,
+            FollowerJournal standby,
             long term,
-            Agreement agreement,
+            Agreement consensus,
             ClusterClock clock,
             DurabilityListener listener,
             Consumer<ReplicatedJournal> onClose) {
         this.files = standby.files();
         this.progress = standby.progress();
-        this.agreement = agreement;
+        this.consensus = consensus;
         this.clock = clock;
-        lookedNs = clock.nanoTime();
+        lastCheckNs = clock.nanoTime();
         this.listener = listener;
         this.onClose = onClose;
         this.term = term;
@@ -115,17 +115,17 @@ final class ReplicatedJournal implements Journal {
     }
 
     private void propose() {
-        Place place = new Place(term, ++sequence);
+        Place batchId = new Place(term, ++sequence);
         OutgoingBatch.Content content =
                 batch.take(clock.time(), dropped, clusterId(), progress.head().hash());
         BatchLink link = content.link();
         progress.complete(
                 new JournalSink(files),
                 new JournalHead(
-                        place, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash()));
+                        batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash()));
         sealedPosition = files.seal();
-        proposed.add(new Sealed(place.sequence(), sealedPosition, progress.logPosition()));
-        agreement.propose(place, content.bytes());
+        proposed.add(new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition()));
+        consensus.propose(batchId, content.bytes());
     }
 
     /** The first leader whose effects version allows a cluster id chooses it. */
@@ -144,42 +144,42 @@ final class ReplicatedJournal implements Journal {
      * Only the current leader can commit a batch, even an empty one.
      */
     @Override
-    public boolean mayHandOut() {
+    public boolean mayDeliver() {
         long nowNs = clock.nanoTime();
-        if (nowNs - lookedNs > CERTAIN_NS) {
+        if (nowNs - lastCheckNs > MAX_PAUSE_NS) {
             if (batch.isGroupOpen()) {
                 return false;
             }
             propose();
-            doubtedSequence = sequence;
+            leadershipCheckSequence = sequence;
         }
-        lookedNs = nowNs;
-        return agreedSequence >= doubtedSequence;
+        lastCheckNs = nowNs;
+        return committedSequence >= leadershipCheckSequence;
     }
 
     @Override
-    public boolean flushHere(DurabilityLevel level) {
+    public boolean flushInline(DurabilityLevel level) {
         flush(level);
         return batch.isEmpty() && durablePosition == sealedPosition;
     }
 
     /** The next proposed batch is committed. Not called once the journal is closing. */
-    void onAgreed(Place place, long newLogPosition) {
-        Sealed agreed = proposed.remove();
-        if (place.term() != term || place.sequence() != agreed.sequence()) {
-            throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + place + " proposed="
+    void onCommitted(Place batchId, long newLogPosition) {
+        ProposedBatch agreed = proposed.remove();
+        if (batchId.term() != term || batchId.sequence() != agreed.sequence()) {
+            throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + batchId + " proposed="
                     + agreed + " term=" + term);
         }
         logPosition = newLogPosition;
         recordedLogPosition = agreed.logPosition();
         files.writeTo(agreed.end(), DurabilityLevel.OS);
         durablePosition = agreed.end();
-        agreedSequence = agreed.sequence();
+        committedSequence = agreed.sequence();
         listener.onDurable(agreed.end());
     }
 
     /**
-     * Requests an fsync of all committed records and returns their end position. On the thread of {@link #onAgreed}.
+     * Requests an fsync of all committed records and returns their end position. On the thread of {@link #onCommitted}.
      */
     long sync() {
         long position = durablePosition;
@@ -228,7 +228,7 @@ final class ReplicatedJournal implements Journal {
     }
 
     @Override
-    public Durations syncTimes() {
+    public DurationHistogram syncTimes() {
         return files.syncTimes();
     }
 
@@ -328,7 +328,7 @@ final class ReplicatedJournal implements Journal {
 
     @Override
     public boolean isFull() {
-        return files.isFull() || !agreement.shortage().isEmpty();
+        return files.isFull() || !consensus.shortage().isEmpty();
     }
 
     @Override
@@ -338,14 +338,14 @@ final class ReplicatedJournal implements Journal {
 
     @Override
     public String describeSpace() {
-        String shortage = agreement.shortage();
+        String shortage = consensus.shortage();
         return shortage.isEmpty() ? files.describeSpace() : shortage;
     }
 
     @Override
     public CheckpointWriter beginCheckpoint() {
         if (isDeposed) {
-            return new NoCheckpoint();
+            return new DiscardingCheckpointWriter();
         }
         CheckpointWriter checkpoint = files.beginCheckpoint();
         progress.complete(checkpoint);

@@ -1,6 +1,6 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.LogStart;
+import io.epona.broker.store.ExpectedLogStart;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.RecordView;
@@ -27,7 +27,7 @@ final class UncommittedTail {
         RecordView view = new RecordView();
         JournalCursor cursor = files.cursor(start, files.appendPosition());
         while (checksums.size() < MAX_RECORDS && cursor.next(view)) {
-            if (view.type() != LogStart.TYPE) {
+            if (view.type() != ExpectedLogStart.TYPE) {
                 checksums.add(checksum(view.buffer(), view.offset(), view.length()));
             }
         }

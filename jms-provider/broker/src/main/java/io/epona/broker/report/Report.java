@@ -1,6 +1,6 @@
 package io.epona.broker.report;
 
-import io.epona.broker.agent.RefusedException;
+import io.epona.broker.agent.RejectedException;
 import java.util.List;
 
 /**
@@ -25,8 +25,8 @@ public interface Report {
      * Adds rows until the page is full, the report is complete, or the scan limit is reached.
      *
      * @param about the subject to report on; empty for everything
-     * @param after the {@linkplain Sheet#goOnBehind cursor} of the previous page; 0 for the first
-     * @throws RefusedException if the subject does not exist
+     * @param after the {@linkplain ReportPageBuilder#continueAfter cursor} of the previous page; 0 for the first
+     * @throws RejectedException if the subject does not exist
      */
-    void fill(Sheet sheet, String about, long after) throws RefusedException;
+    void fill(ReportPageBuilder page, String about, long after) throws RejectedException;
 }

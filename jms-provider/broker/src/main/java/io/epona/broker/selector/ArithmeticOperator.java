@@ -26,15 +26,15 @@ enum ArithmeticOperator {
      * Computes with Java semantics and stores the result in {@code left}. The result is null if an operand is not
      * numeric, or on integer division by zero.
      */
-    void apply(Value left, Value right) {
+    void apply(SelectorValue left, SelectorValue right) {
         if (!left.isNumber() || !right.isNumber()) {
             left.setNull();
             return;
         }
-        ValueType type = ValueType.promoted(left.type(), right.type());
-        if (type == ValueType.FLOAT || type == ValueType.DOUBLE) {
+        SelectorValueType type = SelectorValueType.promoted(left.type(), right.type());
+        if (type == SelectorValueType.FLOAT || type == SelectorValueType.DOUBLE) {
             // Computing in double and rounding to float gives the same result as float arithmetic.
-            left.setFraction(type, calculate(left.fraction(type), right.fraction(type)));
+            left.setFloatingPoint(type, calculate(left.floatingPoint(type), right.floatingPoint(type)));
         } else if (this == DIVIDED_BY && right.integer() == 0) {
             left.setNull();
         } else {

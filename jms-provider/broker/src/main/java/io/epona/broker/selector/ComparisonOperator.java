@@ -32,7 +32,7 @@ enum ComparisonOperator {
      *
      * @param result may be one of the operands
      */
-    void compare(Value left, Value right, Value result) {
+    void compare(SelectorValue left, SelectorValue right, SelectorValue result) {
         if (left.isNull() || right.isNull()) {
             result.setNull();
         } else if (left.isNumber() && right.isNumber()) {
@@ -41,16 +41,16 @@ enum ComparisonOperator {
             result.setBoolean(false);
         } else {
             boolean isSame =
-                    left.type() == ValueType.TEXT ? left.hasSameText(right) : left.integer() == right.integer();
+                    left.type() == SelectorValueType.TEXT ? left.hasSameText(right) : left.integer() == right.integer();
             result.setBoolean(isSame == (this == EQUAL));
         }
     }
 
-    private boolean testNumbers(Value left, Value right) {
-        ValueType type = ValueType.promoted(left.type(), right.type());
-        return type == ValueType.INT || type == ValueType.LONG
+    private boolean testNumbers(SelectorValue left, SelectorValue right) {
+        SelectorValueType type = SelectorValueType.promoted(left.type(), right.type());
+        return type == SelectorValueType.INT || type == SelectorValueType.LONG
                 ? test(left.integer(), right.integer())
-                : test(left.fraction(type), right.fraction(type));
+                : test(left.floatingPoint(type), right.floatingPoint(type));
     }
 
     private boolean test(long left, long right) {

@@ -46,7 +46,7 @@ final class LikePattern {
     }
 
     /** Whether a string matches. Backtracks only to the last {@code %}: an earlier one could not match more. */
-    boolean matches(Value value) {
+    boolean matches(SelectorValue value) {
         DirectBuffer text = value.text();
         int at = value.textOffset();
         int end = at + value.textLength();

@@ -1,22 +1,22 @@
 package io.epona.broker.selector;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
+import io.epona.broker.message.EncodedMessage.MessagePart;
 import java.util.List;
 
 /** Reads one property of messages. Not thread-safe. */
 public final class PropertyReader {
-    private final NamedValues properties;
+    private final NamedPropertyDecoder properties;
 
     /** @param name the property name */
     public PropertyReader(String name) {
-        properties = new NamedValues(List.of(name));
+        properties = new NamedPropertyDecoder(List.of(name));
     }
 
     /** The value as text, null if there is none. */
     public String valueOf(EncodedMessage message) {
         try {
-            properties.read(message.buffer(), message.offset(Part.PROPERTIES), message.length(Part.PROPERTIES));
+            properties.read(message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed, so none can be read.
             return null;

@@ -1,6 +1,6 @@
 package io.epona.broker.selector;
 
-import io.epona.broker.selector.Token.Kind;
+import io.epona.broker.selector.SelectorToken.SelectorTokenKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,23 +24,23 @@ import java.util.Map;
 final class SelectorParser {
     static final int NESTING_LIMIT = 200;
 
-    private final Lexer lexer;
-    private final Map<String, Field> properties = new LinkedHashMap<>();
-    private Token token;
+    private final SelectorLexer lexer;
+    private final Map<String, FieldReference> properties = new LinkedHashMap<>();
+    private SelectorToken token;
     private int nesting;
 
     SelectorParser(String selector) throws SelectorSyntaxException {
-        this.lexer = new Lexer(selector);
+        this.lexer = new SelectorLexer(selector);
         this.token = lexer.next();
     }
 
-    Expression parse() throws SelectorSyntaxException {
-        Token first = token;
-        Expression condition = condition();
-        if (token.kind() != Kind.END) {
+    SelectorExpression parse() throws SelectorSyntaxException {
+        SelectorToken first = token;
+        SelectorExpression condition = condition();
+        if (token.kind() != SelectorTokenKind.END) {
             throw expected("an operator or the end");
         }
-        require(condition, StaticType.BOOLEAN, first);
+        require(condition, SelectorStaticType.BOOLEAN, first);
         return condition;
     }
 
@@ -49,8 +49,8 @@ final class SelectorParser {
         return properties.keySet();
     }
 
-    private Token advance() throws SelectorSyntaxException {
-        Token passed = token;
+    private SelectorToken advance() throws SelectorSyntaxException {
+        SelectorToken passed = token;
         token = lexer.next();
         return passed;
     }
@@ -80,7 +80,7 @@ final class SelectorParser {
         return new SelectorSyntaxException(token.position(), "expected=" + what + " found=" + token.description());
     }
 
-    private static void require(Expression expression, StaticType type, Token first) throws SelectorSyntaxException {
+    private static void require(SelectorExpression expression, SelectorStaticType type, SelectorToken first) throws SelectorSyntaxException {
         if (!expression.type().mayBe(type)) {
             throw new SelectorSyntaxException(
                     first.position(),
@@ -89,70 +89,70 @@ final class SelectorParser {
         }
     }
 
-    private void enter(Token from) throws SelectorSyntaxException {
+    private void enter(SelectorToken from) throws SelectorSyntaxException {
         if (++nesting > NESTING_LIMIT) {
             throw new SelectorSyntaxException(from.position(), "nested too deeply: limit=" + NESTING_LIMIT);
         }
     }
 
-    private Expression condition() throws SelectorSyntaxException {
-        Token first = token;
-        Expression operand = and();
+    private SelectorExpression condition() throws SelectorSyntaxException {
+        SelectorToken first = token;
+        SelectorExpression operand = and();
         if (!token.isKeyword("OR")) {
             return operand;
         }
-        require(operand, StaticType.BOOLEAN, first);
-        List<Expression> operands = new ArrayList<>(List.of(operand));
+        require(operand, SelectorStaticType.BOOLEAN, first);
+        List<SelectorExpression> operands = new ArrayList<>(List.of(operand));
         while (skipKeyword("OR")) {
             first = token;
             operand = and();
-            require(operand, StaticType.BOOLEAN, first);
+            require(operand, SelectorStaticType.BOOLEAN, first);
             operands.add(operand);
         }
-        return Logic.or(operands);
+        return LogicalExpression.or(operands);
     }
 
-    private Expression and() throws SelectorSyntaxException {
-        Token first = token;
-        Expression operand = not();
+    private SelectorExpression and() throws SelectorSyntaxException {
+        SelectorToken first = token;
+        SelectorExpression operand = not();
         if (!token.isKeyword("AND")) {
             return operand;
         }
-        require(operand, StaticType.BOOLEAN, first);
-        List<Expression> operands = new ArrayList<>(List.of(operand));
+        require(operand, SelectorStaticType.BOOLEAN, first);
+        List<SelectorExpression> operands = new ArrayList<>(List.of(operand));
         while (skipKeyword("AND")) {
             first = token;
             operand = not();
-            require(operand, StaticType.BOOLEAN, first);
+            require(operand, SelectorStaticType.BOOLEAN, first);
             operands.add(operand);
         }
-        return Logic.and(operands);
+        return LogicalExpression.and(operands);
     }
 
-    private Expression not() throws SelectorSyntaxException {
+    private SelectorExpression not() throws SelectorSyntaxException {
         if (!token.isKeyword("NOT")) {
             return comparison();
         }
         enter(advance());
-        Token first = token;
-        Expression operand = not();
-        require(operand, StaticType.BOOLEAN, first);
+        SelectorToken first = token;
+        SelectorExpression operand = not();
+        require(operand, SelectorStaticType.BOOLEAN, first);
         nesting--;
-        return new Not(operand);
+        return new NotExpression(operand);
     }
 
-    private Expression comparison() throws SelectorSyntaxException {
-        Token first = token;
-        Expression left = sum();
-        ComparisonOperator operator = token.kind() == Kind.SYMBOL ? ComparisonOperator.of(token.text()) : null;
+    private SelectorExpression comparison() throws SelectorSyntaxException {
+        SelectorToken first = token;
+        SelectorExpression left = sum();
+        ComparisonOperator operator = token.kind() == SelectorTokenKind.SYMBOL ? ComparisonOperator.of(token.text()) : null;
         if (operator != null) {
             advance();
             return compare(operator, left, first);
         } else if (skipKeyword("IS")) {
             boolean isNegated = skipKeyword("NOT");
             requireKeyword("NULL");
-            IsNull isNull = new IsNull(requireField(left, first));
-            return isNegated ? new Not(isNull) : isNull;
+            IsNullExpression isNull = new IsNullExpression(requireField(left, first));
+            return isNegated ? new NotExpression(isNull) : isNull;
         }
         boolean isNegated = skipKeyword("NOT");
         if (skipKeyword("BETWEEN")) {
@@ -167,72 +167,72 @@ final class SelectorParser {
         return left;
     }
 
-    private static Field requireField(Expression expression, Token first) throws SelectorSyntaxException {
-        if (expression instanceof Field field) {
+    private static FieldReference requireField(SelectorExpression expression, SelectorToken first) throws SelectorSyntaxException {
+        if (expression instanceof FieldReference field) {
             return field;
         }
         throw new SelectorSyntaxException(first.position(), "expected=an identifier found=an expression");
     }
 
-    private Expression compare(ComparisonOperator operator, Expression left, Token leftFirst)
+    private SelectorExpression compare(ComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
             throws SelectorSyntaxException {
-        Token rightFirst = token;
-        Expression right = sum();
+        SelectorToken rightFirst = token;
+        SelectorExpression right = sum();
         if (operator.isOrder()) {
-            require(left, StaticType.NUMBER, leftFirst);
-            require(right, StaticType.NUMBER, rightFirst);
-        } else if (left instanceof Literal && right instanceof Literal) {
+            require(left, SelectorStaticType.NUMBER, leftFirst);
+            require(right, SelectorStaticType.NUMBER, rightFirst);
+        } else if (left instanceof LiteralExpression && right instanceof LiteralExpression) {
             // Comparing literals of unlike types can never be true, so it is reported as an error.
             require(right, left.type(), rightFirst);
         }
-        return new Comparison(operator, left, right);
+        return new ComparisonExpression(operator, left, right);
     }
 
-    private Expression between(Expression value, Token first, boolean isNegated) throws SelectorSyntaxException {
-        require(value, StaticType.NUMBER, first);
-        Token lowFirst = token;
-        Expression low = sum();
-        require(low, StaticType.NUMBER, lowFirst);
+    private SelectorExpression between(SelectorExpression value, SelectorToken first, boolean isNegated) throws SelectorSyntaxException {
+        require(value, SelectorStaticType.NUMBER, first);
+        SelectorToken lowFirst = token;
+        SelectorExpression low = sum();
+        require(low, SelectorStaticType.NUMBER, lowFirst);
         requireKeyword("AND");
-        Token highFirst = token;
-        Expression high = sum();
-        require(high, StaticType.NUMBER, highFirst);
+        SelectorToken highFirst = token;
+        SelectorExpression high = sum();
+        require(high, SelectorStaticType.NUMBER, highFirst);
         return isNegated
-                ? Logic.or(List.of(
-                        new Comparison(ComparisonOperator.LESS, value, low),
-                        new Comparison(ComparisonOperator.GREATER, value, high)))
-                : Logic.and(List.of(
-                        new Comparison(ComparisonOperator.GREATER_OR_EQUAL, value, low),
-                        new Comparison(ComparisonOperator.LESS_OR_EQUAL, value, high)));
+                ? LogicalExpression.or(List.of(
+                        new ComparisonExpression(ComparisonOperator.LESS, value, low),
+                        new ComparisonExpression(ComparisonOperator.GREATER, value, high)))
+                : LogicalExpression.and(List.of(
+                        new ComparisonExpression(ComparisonOperator.GREATER_OR_EQUAL, value, low),
+                        new ComparisonExpression(ComparisonOperator.LESS_OR_EQUAL, value, high)));
     }
 
-    private In in(Field field, boolean isNegated) throws SelectorSyntaxException {
+    private InExpression in(FieldReference field, boolean isNegated) throws SelectorSyntaxException {
         requireSymbol("(");
-        List<Literal> texts = new ArrayList<>();
-        texts.add(Literal.text(requireText().text()));
+        List<LiteralExpression> texts = new ArrayList<>();
+        texts.add(LiteralExpression.text(requireText().text()));
         while (token.isSymbol(",")) {
             advance();
-            texts.add(Literal.text(requireText().text()));
+            texts.add(LiteralExpression.text(requireText().text()));
         }
         if (!token.isSymbol(")")) {
             throw expected(", or )");
         }
         advance();
-        return new In(field, texts, isNegated);
+        return new InExpression(field, texts, isNegated);
     }
 
-    private Token requireText() throws SelectorSyntaxException {
-        if (token.kind() != Kind.TEXT) {
+    private SelectorToken requireText() throws SelectorSyntaxException {
+        if (token.kind() != SelectorTokenKind.TEXT) {
             throw expected("a text");
         }
         return advance();
     }
 
-    private Like like(Field field, boolean isNegated) throws SelectorSyntaxException {
-        Token pattern = requireText();
+    private LikeExpression like(FieldReference field, boolean isNegated) throws SelectorSyntaxException {
+        SelectorToken pattern = requireText();
         int escape = -1;
         if (skipKeyword("ESCAPE")) {
-            Token character = requireText();
+            SelectorToken character = requireText();
             if (character.text().codePointCount(0, character.text().length()) != 1) {
                 throw new SelectorSyntaxException(character.position(), "escape must be one character");
             }
@@ -242,105 +242,105 @@ final class SelectorParser {
         if (compiled == null) {
             throw new SelectorSyntaxException(pattern.position(), "pattern ends with its escape character");
         }
-        return new Like(field, compiled, isNegated);
+        return new LikeExpression(field, compiled, isNegated);
     }
 
-    private Expression sum() throws SelectorSyntaxException {
-        Token first = token;
-        Expression operand = product();
+    private SelectorExpression sum() throws SelectorSyntaxException {
+        SelectorToken first = token;
+        SelectorExpression operand = product();
         ArithmeticOperator operator = arithmeticOperator(true);
         if (operator == null) {
             return operand;
         }
-        require(operand, StaticType.NUMBER, first);
-        List<Arithmetic.Step> steps = new ArrayList<>();
+        require(operand, SelectorStaticType.NUMBER, first);
+        List<ArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
         for (; operator != null; operator = arithmeticOperator(true)) {
             advance();
-            Token next = token;
-            Expression right = product();
-            require(right, StaticType.NUMBER, next);
-            steps.add(new Arithmetic.Step(operator, right));
+            SelectorToken next = token;
+            SelectorExpression right = product();
+            require(right, SelectorStaticType.NUMBER, next);
+            steps.add(new ArithmeticExpression.ArithmeticStep(operator, right));
         }
-        return new Arithmetic(operand, steps);
+        return new ArithmeticExpression(operand, steps);
     }
 
-    private Expression product() throws SelectorSyntaxException {
-        Token first = token;
-        Expression operand = factor();
+    private SelectorExpression product() throws SelectorSyntaxException {
+        SelectorToken first = token;
+        SelectorExpression operand = factor();
         ArithmeticOperator operator = arithmeticOperator(false);
         if (operator == null) {
             return operand;
         }
-        require(operand, StaticType.NUMBER, first);
-        List<Arithmetic.Step> steps = new ArrayList<>();
+        require(operand, SelectorStaticType.NUMBER, first);
+        List<ArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
         for (; operator != null; operator = arithmeticOperator(false)) {
             advance();
-            Token next = token;
-            Expression right = factor();
-            require(right, StaticType.NUMBER, next);
-            steps.add(new Arithmetic.Step(operator, right));
+            SelectorToken next = token;
+            SelectorExpression right = factor();
+            require(right, SelectorStaticType.NUMBER, next);
+            steps.add(new ArithmeticExpression.ArithmeticStep(operator, right));
         }
-        return new Arithmetic(operand, steps);
+        return new ArithmeticExpression(operand, steps);
     }
 
     private ArithmeticOperator arithmeticOperator(boolean isAdditive) {
-        ArithmeticOperator operator = token.kind() == Kind.SYMBOL ? ArithmeticOperator.of(token.text()) : null;
+        ArithmeticOperator operator = token.kind() == SelectorTokenKind.SYMBOL ? ArithmeticOperator.of(token.text()) : null;
         return operator != null && operator.isAdditive() == isAdditive ? operator : null;
     }
 
-    private Expression factor() throws SelectorSyntaxException {
+    private SelectorExpression factor() throws SelectorSyntaxException {
         if (token.isSymbol("-") || token.isSymbol("+")) {
             return signed();
         } else if (token.isSymbol("(")) {
             enter(advance());
-            Expression inner = condition();
+            SelectorExpression inner = condition();
             requireSymbol(")");
             nesting--;
             return inner;
         } else if (token.isKeyword("TRUE") || token.isKeyword("FALSE")) {
-            return Literal.truth(advance().text().equals("TRUE"));
+            return LiteralExpression.truth(advance().text().equals("TRUE"));
         }
         return switch (token.kind()) {
             case NUMBER -> number(advance(), false);
-            case TEXT -> Literal.text(advance().text());
+            case TEXT -> LiteralExpression.text(advance().text());
             case IDENTIFIER -> field(advance());
             default -> throw expected("a value");
         };
     }
 
-    private Expression signed() throws SelectorSyntaxException {
-        Token sign = advance();
+    private SelectorExpression signed() throws SelectorSyntaxException {
+        SelectorToken sign = advance();
         boolean isNegative = sign.isSymbol("-");
-        if (token.kind() == Kind.NUMBER) {
+        if (token.kind() == SelectorTokenKind.NUMBER) {
             // Long.MIN_VALUE is valid only together with its sign.
             return number(advance(), isNegative);
         }
         enter(sign);
-        Token first = token;
-        Expression operand = factor();
-        require(operand, StaticType.NUMBER, first);
+        SelectorToken first = token;
+        SelectorExpression operand = factor();
+        require(operand, SelectorStaticType.NUMBER, first);
         nesting--;
-        return new Sign(isNegative, operand);
+        return new UnarySignExpression(isNegative, operand);
     }
 
-    private static Literal number(Token digits, boolean isNegative) throws SelectorSyntaxException {
+    private static LiteralExpression number(SelectorToken digits, boolean isNegative) throws SelectorSyntaxException {
         try {
-            return Literal.number(digits.text(), isNegative);
+            return LiteralExpression.number(digits.text(), isNegative);
         } catch (NumberFormatException e) {
             throw new SelectorSyntaxException(digits.position(), "number is malformed or too large");
         }
     }
 
-    private Field field(Token identifier) throws SelectorSyntaxException {
+    private FieldReference field(SelectorToken identifier) throws SelectorSyntaxException {
         String name = identifier.text();
-        HeaderField header = HeaderField.named(name);
+        SelectorHeaderField header = SelectorHeaderField.named(name);
         if (header != null) {
-            return new Field(name, header.ordinal(), header.type());
-        } else if (HeaderField.isReserved(name)) {
+            return new FieldReference(name, header.ordinal(), header.type());
+        } else if (SelectorHeaderField.isReserved(name)) {
             throw new SelectorSyntaxException(
                     identifier.position(), "header field is not allowed in a selector: name=" + name);
         }
         return properties.computeIfAbsent(
-                name, key -> new Field(name, HeaderField.count() + properties.size(), StaticType.ANY));
+                name, key -> new FieldReference(name, SelectorHeaderField.count() + properties.size(), SelectorStaticType.ANY));
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.Peer;
+import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.report.Report;
-import io.epona.broker.report.Sheet;
+import io.epona.broker.report.ReportPageBuilder;
 import java.util.List;
 
 /** Reports the connections, in creation order. */
@@ -19,9 +19,9 @@ public final class ConnectionReport implements Report {
             "takesData",
             "name");
 
-    private final Connections connections;
+    private final ConnectionRegistry connections;
 
-    public ConnectionReport(Connections connections) {
+    public ConnectionReport(ConnectionRegistry connections) {
         this.connections = connections;
     }
 
@@ -31,16 +31,16 @@ public final class ConnectionReport implements Report {
     }
 
     @Override
-    public void fill(Sheet sheet, String about, long after) {
-        long place = after;
-        for (Connection connection : connections.from((int) after + 1)) {
-            if (sheet.isFull()) {
-                sheet.goOnBehind(place);
+    public void fill(ReportPageBuilder page, String about, long after) {
+        long cursor = after;
+        for (BrokerConnection connection : connections.from((int) after + 1)) {
+            if (page.isFull()) {
+                page.continueAfter(cursor);
                 return;
             }
-            place = connection.number();
-            Peer peer = connection.peer();
-            sheet.add(
+            cursor = connection.number();
+            ClientSocket peer = connection.peer();
+            page.add(
                     connection.id().toString(),
                     connection.clientId(),
                     connection.userName(),
@@ -50,7 +50,7 @@ public final class ConnectionReport implements Report {
                     (long) connection.consumers().count(),
                     peer == null,
                     peer != null && peer.isWritable(),
-                    connection.ownName());
+                    connection.displayName());
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.Peer;
+import io.epona.broker.agent.ClientSocket;
 import java.util.function.Consumer;
 
 /** The socket that currently carries a connection. It is replaced by each resume. Event loop only. */
 final class CurrentSocket {
-    private Peer peer;
+    private ClientSocket peer;
 
-    void attach(Peer newPeer) {
+    void attach(ClientSocket newPeer) {
         peer = newPeer;
     }
 
@@ -16,7 +16,7 @@ final class CurrentSocket {
     }
 
     /** Returns null while detached. */
-    Peer peer() {
+    ClientSocket peer() {
         return peer;
     }
 
@@ -26,7 +26,7 @@ final class CurrentSocket {
     }
 
     /** Writes to the socket; does nothing while detached. */
-    void write(Consumer<Peer> writer) {
+    void write(Consumer<ClientSocket> writer) {
         if (peer != null) {
             writer.accept(peer);
         }

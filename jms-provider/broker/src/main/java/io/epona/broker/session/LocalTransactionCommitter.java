@@ -1,12 +1,12 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.Throttle;
-import io.epona.broker.destination.Intake;
-import io.epona.broker.destination.Sender;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.transaction.Range;
-import io.epona.broker.transaction.Transaction;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
 import java.util.Collection;
 import java.util.List;
@@ -19,26 +19,26 @@ public final class LocalTransactionCommitter {
     /** The session's unacknowledged deliveries, of which a transaction consumes some. */
     interface UnacknowledgedDeliveries {
         /** Whether any of the ranges belongs to a consumer of the queue. */
-        boolean isConsuming(MessageQueue queue, Collection<Range> ranges);
+        boolean isConsuming(MessageQueue queue, Collection<DeliveryIdRange> ranges);
 
         /** Removes the messages as part of the open group of effects, which the commit record ends. */
-        void removeInTransaction(Range range);
+        void removeInTransaction(DeliveryIdRange range);
     }
 
     private final long producerId;
-    private final Sender sender;
-    private final Transaction transaction;
-    private final HeldWork held;
+    private final SenderIdentity sender;
+    private final TransactionSendBuffer transaction;
+    private final BlockedSendQueue blocked;
     private final UnacknowledgedDeliveries deliveries;
     private final SessionConfirmer confirmer;
     private final EffectWriter effects;
-    private final Throttle throttle;
+    private final ProducerThrottle throttle;
 
-    LocalTransactionCommitter(Service service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
+    LocalTransactionCommitter(SessionDependencies service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
         this.producerId = producer.id();
         this.sender = producer.sender();
         this.transaction = producer.transaction();
-        this.held = producer.blocked();
+        this.blocked = producer.blocked();
         this.deliveries = deliveries;
         this.confirmer = producer.confirmer();
         this.effects = service.state().effects();
@@ -51,33 +51,33 @@ public final class LocalTransactionCommitter {
      * @param sendCount the number of messages that the client sent in the transaction
      * @param ranges the deliveries that the transaction consumed
      */
-    public void commit(long sequence, long sendCount, Collection<Range> ranges) {
-        Intake obstacle = held.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
-        if (obstacle != null || !held.isEmpty()) {
-            held.add(new HeldCommit(this, sequence, sendCount, List.copyOf(ranges)), obstacle);
+    public void commit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges) {
+        DestinationSendGate obstacle = blocked.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
+        if (obstacle != null || !blocked.isEmpty()) {
+            blocked.add(new BlockedCommit(this, sequence, sendCount, List.copyOf(ranges)), obstacle);
         }
     }
 
     /** @return the intake that the commit must wait for, or null if the commit was applied or rejected */
-    Intake tryCommit(long sequence, long sendCount, Collection<Range> ranges) {
+    DestinationSendGate tryCommit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges) {
         transaction.chargeFanOut(!ranges.isEmpty());
         if (confirmer.isDuplicate(sequence)) {
-            confirmer.repeat(sequence, 0);
+            confirmer.repeatOutcome(sequence, 0);
         } else if (transaction.failure() != null) {
             confirmer.reject(sequence, transaction.failure(), transaction.failureText());
         } else if (transaction.sendCount() != sendCount) {
             String counts = "expected=" + sendCount + " received=" + transaction.sendCount();
             confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "sends are missing: " + counts);
-        } else if (transaction.goneTarget() != null) {
-            String gone = transaction.goneTarget().describe();
+        } else if (transaction.deletedTarget() != null) {
+            String gone = transaction.deletedTarget().describe();
             confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
         } else if (!throttle.hasRoomFor(transaction.memoryLength())) {
             confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
         } else {
-            Intake obstacle = transaction.isRestricted()
-                    ? Intake.closedOf(transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
+            DestinationSendGate obstacle = transaction.isRestricted()
+                    ? DestinationSendGate.firstClosed(transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
                     : null;
-            if (obstacle != null && !obstacle.isRefusing()) {
+            if (obstacle != null && !obstacle.isRejecting()) {
                 return obstacle;
             } else if (obstacle != null) {
                 confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(obstacle));
@@ -89,11 +89,11 @@ public final class LocalTransactionCommitter {
         return null;
     }
 
-    private void apply(long sequence, Iterable<Range> ranges) {
+    private void apply(long sequence, Iterable<DeliveryIdRange> ranges) {
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
         transaction.publish(sender);
-        for (Range range : ranges) {
+        for (DeliveryIdRange range : ranges) {
             deliveries.removeInTransaction(range);
         }
         if (effects.lastPosition() != before) {
@@ -104,7 +104,7 @@ public final class LocalTransactionCommitter {
     }
 
     /** Rolls back a transaction whose commit has waited too long for a full or paused destination. */
-    void onTimeout(long sequence, Intake obstacle, long waitedMs) {
+    void onTimeout(long sequence, DestinationSendGate obstacle, long waitedMs) {
         transaction.clear();
         confirmer.rejectTimedOut(sequence, 0, obstacle, waitedMs);
     }

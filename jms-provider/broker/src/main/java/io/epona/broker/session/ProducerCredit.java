@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.Peer;
-import io.epona.broker.agent.Throttle;
-import io.epona.broker.agent.ViolationException;
-import io.epona.broker.destination.Intake;
-import io.epona.broker.destination.Target;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendTarget;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
@@ -12,12 +12,12 @@ import java.util.function.Consumer;
  * Credit-based flow control for the sends of one session, in bytes. Credit is returned as the broker processes
  * messages. Event loop only.
  */
-final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
-    private final OutgoingFrames frames;
-    private final Throttle throttle;
-    private final Pace pace;
+final class ProducerCredit implements ProducerThrottle.Waiter, TopicBackpressure.Producer {
+    private final BrokerFrameEncoder frames;
+    private final ProducerThrottle throttle;
+    private final TopicBackpressure topicBackpressure;
     private final int session;
-    private final Consumer<Consumer<Peer>> client;
+    private final Consumer<Consumer<ClientSocket>> client;
     private final long fullWindow;
     private long credit;
     private long toReturn;
@@ -29,10 +29,10 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     private long heldBack;
 
     /** @param client writes to the client's socket, if there is one */
-    ProducerCredit(Service service, int session, Consumer<Consumer<Peer>> client) {
+    ProducerCredit(SessionDependencies service, int session, Consumer<Consumer<ClientSocket>> client) {
         this.frames = service.frames();
         this.throttle = service.throttle();
-        this.pace = service.pace();
+        this.topicBackpressure = service.topicBackpressure();
         this.session = session;
         this.client = client;
         this.fullWindow = service.settings().limits().producerWindow();
@@ -51,13 +51,13 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     /** Charges an incoming message. */
     void use(int bytes) {
         if (credit <= 0) {
-            throw new ViolationException(ErrorCode.CREDIT_EXCEEDED, "send without credit: session=" + session);
+            throw new ProtocolViolationException(ErrorCode.CREDIT_EXCEEDED, "send without credit: session=" + session);
         }
         credit -= bytes;
     }
 
     /** Returns the credit of a processed message. */
-    void giveBack(long bytes) {
+    void replenish(long bytes) {
         toReturn += bytes;
         if (isDue() && !throttle.mustWait(this)) {
             grantCredit();
@@ -69,25 +69,25 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
      *
      * @param target null if the message has no destination
      */
-    void giveBack(int bytes, Target target) {
-        Intake intake = target == null ? null : target.intake();
+    void replenish(int bytes, SendTarget target) {
+        DestinationSendGate intake = target == null ? null : target.sendGate();
         if (intake != null && !intake.isOpen()) {
             if (heldBack == 0) {
-                intake.await(this::giveBackHeld);
+                intake.await(this::replenishWithheld);
             }
             heldBack += bytes;
             return;
         }
         toReturn += bytes;
-        if (isDue() && !throttle.mustWait(this) && !mustFollow(target, bytes)) {
+        if (isDue() && !throttle.mustWait(this) && !mustWaitForSubscribers(target, bytes)) {
             grantCredit();
         }
     }
 
-    private void giveBackHeld() {
+    private void replenishWithheld() {
         long bytes = heldBack;
         heldBack = 0;
-        giveBack(bytes);
+        replenish(bytes);
     }
 
     private boolean isDue() {
@@ -95,8 +95,8 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     }
 
     /** Whether the subscribers of the target topic are lagging. */
-    private boolean mustFollow(Target target, int length) {
-        return target != null && !target.isQueue() && pace.mustWait(this, target, length);
+    private boolean mustWaitForSubscribers(SendTarget target, int length) {
+        return target != null && !target.isQueue() && topicBackpressure.mustWait(this, target, length);
     }
 
     @Override
@@ -106,7 +106,7 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     }
 
     @Override
-    public void endCaution(long sinceNs) {
+    public void restoreWindow(long sinceNs) {
         if (limitedNs - sinceNs < 0) {
             window = fullWindow;
         }
@@ -126,6 +126,6 @@ final class ProducerCredit implements Throttle.Waiter, Pace.Producer {
     /** Stops waiting for credit. */
     void release() {
         throttle.forget(this);
-        pace.forget(this);
+        topicBackpressure.forget(this);
     }
 }

@@ -28,7 +28,7 @@ public final class QueueAttachments {
     private final List<MessageQueue> leftQueues = new ArrayList<>(1);
 
     /** Whether the broker has closed the connection without the client's knowledge. */
-    private boolean isGivenUp;
+    private boolean isAbandoned;
 
     QueueAttachments(ConnectionId id, EffectWriter effects) {
         this.id = id;
@@ -80,7 +80,7 @@ public final class QueueAttachments {
 
     /** @param isOrderly whether the client closed the connection itself */
     void onConnectionClosing(boolean isOrderly) {
-        isGivenUp = !isOrderly;
+        isAbandoned = !isOrderly;
     }
 
     /** Whether the journal records that the connection may hold messages of the queue. */
@@ -124,7 +124,7 @@ public final class QueueAttachments {
         if (leftQueues.isEmpty()) {
             return;
         }
-        effects.patient(!isGivenUp).run(() -> leftQueues.forEach(this::recordDetachment));
+        effects.deferrable(!isAbandoned).run(() -> leftQueues.forEach(this::recordDetachment));
         leftQueues.clear();
     }
 
@@ -133,7 +133,7 @@ public final class QueueAttachments {
             return;
         }
         effects.consumersDetached(id, queue.number());
-        if (isGivenUp) {
+        if (isAbandoned) {
             queue.withhold(0, effects.lastPosition());
         }
     }

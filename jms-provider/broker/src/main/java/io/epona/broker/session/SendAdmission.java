@@ -3,9 +3,9 @@ package io.epona.broker.session;
 import io.epona.broker.agent.HeapBudget;
 import io.epona.broker.agent.HeapBudget.Use;
 import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.agent.Throttle;
-import io.epona.broker.destination.Target;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.destination.SendTarget;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import java.util.function.BooleanSupplier;
@@ -13,30 +13,30 @@ import java.util.function.BooleanSupplier;
 /** Rejects the sends of one session for which the disk or the heap budget has no room. Event loop only. */
 final class SendAdmission {
     private final BooleanSupplier isConsuming;
-    private final Throttle throttle;
+    private final ProducerThrottle throttle;
     private final HeapBudget heap;
 
     /** @param isConsuming whether the session has unacknowledged deliveries */
-    SendAdmission(Throttle throttle, BooleanSupplier isConsuming) {
+    SendAdmission(ProducerThrottle throttle, BooleanSupplier isConsuming) {
         this.isConsuming = isConsuming;
         this.throttle = throttle;
         this.heap = throttle.heap();
     }
 
     /** Admits a message whose sender waits for the outcome. */
-    void admitConfirmed(StoredMessage message, Target target) throws RefusedException {
+    void admitConfirmed(StoredMessage message, SendTarget target) throws RejectedException {
         throttle.checkRoomFor(message, target.queues().size());
         charge(target.queues().size());
     }
 
     /** Until the commit the message is one entry, however many subscriptions it is for. */
-    void admitTransacted(StoredMessage message, Target target) throws RefusedException {
+    void admitTransacted(StoredMessage message, SendTarget target) throws RejectedException {
         throttle.checkRoomFor(message, target.queues().size());
         charge(1);
     }
 
     /** A rejection would drop the message silently, so it may use the reserve until its sender awaits confirmations. */
-    void admitUnconfirmed(StoredMessage message, Target target) throws RefusedException {
+    void admitUnconfirmed(StoredMessage message, SendTarget target) throws RejectedException {
         int entryCount = target.queues().size();
         throttle.checkRoomFor(message, entryCount);
         if (entryCount > 0) {
@@ -45,7 +45,7 @@ final class SendAdmission {
     }
 
     /** A consumer that replies or forwards may use the reserve: it could not drain its queue otherwise. */
-    private void charge(int entryCount) throws RefusedException {
+    private void charge(int entryCount) throws RejectedException {
         long bytes = (long) HeapSizes.ENTRY * entryCount;
         if (bytes > 0
                 && !heap.tryCharge(Use.STORAGE, bytes)
@@ -55,12 +55,12 @@ final class SendAdmission {
     }
 
     /** Whether further messages may wait in memory behind one whose destination is full. */
-    boolean mayHold() {
+    boolean tryChargeBlockedSend() {
         return heap.tryCharge(Use.DRAINING, HeapSizes.ENTRY);
     }
 
     /** Whether the next send might be rejected, because the heap or the destination (may be null) is nearly full. */
-    boolean isNearLimit(Target target) {
-        return target != null && target.intake() != null && target.intake().wantsCare() || heap.isNear();
+    boolean isNearLimit(SendTarget target) {
+        return target != null && target.sendGate() != null && target.sendGate().needsSynchronousSends() || heap.isNear();
     }
 }

@@ -1,19 +1,19 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.RefusedException;
-import io.epona.broker.agent.Throttle;
-import io.epona.broker.agent.ViolationException;
-import io.epona.broker.delivery.Publisher;
-import io.epona.broker.delivery.Traffic;
-import io.epona.broker.destination.Intake;
-import io.epona.broker.destination.Sender;
-import io.epona.broker.destination.Target;
-import io.epona.broker.store.EffectTerms;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.store.DurabilityScope;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.Origin;
+import io.epona.broker.store.EffectWriter.ProducerSequence;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageMemory;
-import io.epona.broker.transaction.Transaction;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,44 +22,44 @@ import org.slf4j.LoggerFactory;
  * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
  *
  * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
- * commits of the session wait in {@link HeldWork}.
+ * commits of the session wait in {@link BlockedSendQueue}.
  */
 public final class SendPipeline {
     private static final Logger LOGGER = LoggerFactory.getLogger(SendPipeline.class);
 
     private final int sessionNumber;
     private final long producerId;
-    private final Sender sender;
-    private final Permissions permissions;
-    private final Transaction transaction;
+    private final SenderIdentity sender;
+    private final ConnectionAuthorizer permissions;
+    private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
-    private final HeldWork held;
+    private final BlockedSendQueue blocked;
     private final SendAdmission admission;
     private final SessionConfirmer confirmer;
-    private final Publisher publisher;
+    private final MessagePublisher publisher;
     private final EffectWriter effects;
-    private final MessageMemory memory;
-    private final Throttle throttle;
-    private final Traffic traffic;
+    private final InMemoryMessageStore memory;
+    private final ProducerThrottle throttle;
+    private final DeliveryStatistics traffic;
 
     /** The destination of the previous send, already authorized; null if there is none. */
-    private Target lastTarget;
+    private SendTarget lastTarget;
 
-    SendPipeline(Service service, SessionProducer producer, Permissions permissions, SendAdmission admission) {
+    SendPipeline(SessionDependencies service, SessionProducer producer, ConnectionAuthorizer permissions, SendAdmission admission) {
         this.sessionNumber = producer.sessionNumber();
         this.producerId = producer.id();
         this.sender = producer.sender();
         this.permissions = permissions;
         this.transaction = producer.transaction();
         this.credit = producer.credit();
-        this.held = producer.blocked();
+        this.blocked = producer.blocked();
         this.admission = admission;
         this.confirmer = producer.confirmer();
         this.publisher = service.state().publisher();
         this.effects = service.state().effects();
         this.memory = service.space().stores().memory();
         this.throttle = service.throttle();
-        this.traffic = service.deliveries().traffic();
+        this.traffic = service.deliveries().statistics();
     }
 
     /**
@@ -73,18 +73,18 @@ public final class SendPipeline {
             return;
         }
         credit.use(message.length());
-        if (!held.isEmpty() && !admission.mayHold()) {
-            held.giveUpAll();
+        if (!blocked.isEmpty() && !admission.tryChargeBlockedSend()) {
+            blocked.rejectAllBlocked();
         }
-        Intake obstacle = held.isEmpty() ? trySend(sequence, isTransacted, message) : null;
-        if (obstacle != null || !held.isEmpty()) {
-            publisher.requireWhole(message);
-            held.add(HeldSend.of(this, memory, sequence, isTransacted, message), obstacle);
+        DestinationSendGate obstacle = blocked.isEmpty() ? trySend(sequence, isTransacted, message) : null;
+        if (obstacle != null || !blocked.isEmpty()) {
+            publisher.requireWellFormed(message);
+            blocked.add(BlockedSend.of(this, memory, sequence, isTransacted, message), obstacle);
         }
     }
 
     /** @return the intake that the send must wait for, or null if the send was accepted or rejected */
-    Intake trySend(long sequence, boolean isTransacted, StoredMessage message) {
+    DestinationSendGate trySend(long sequence, boolean isTransacted, StoredMessage message) {
         if (isTransacted) {
             sendTransacted(message);
         } else if (sequence == 0) {
@@ -95,37 +95,37 @@ public final class SendPipeline {
         return null;
     }
 
-    private Intake sendConfirmed(long sequence, StoredMessage message) {
+    private DestinationSendGate sendConfirmed(long sequence, StoredMessage message) {
         // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
         if (confirmer.isDuplicate(sequence)) {
-            confirmer.repeat(sequence, message.length());
+            confirmer.repeatOutcome(sequence, message.length());
             return null;
         }
         if (throttle.isDiskFull()) {
-            confirmer.refuseForNow(sequence, ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-            credit.giveBack(message.length());
+            confirmer.rejectUnjournaled(sequence, ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            credit.replenish(message.length());
             return null;
         }
         try {
             // 1. Authorize.
-            Target target = authorize(message);
+            SendTarget target = authorize(message);
 
             // 2. Admit: check the disk and the heap, then the destination's own limits.
             admission.admitConfirmed(message, target);
-            Intake intake = target.intake();
+            DestinationSendGate intake = target.sendGate();
             if (intake != null && !intake.isOpen()) {
-                if (intake.isRefusing() || memory.isExhausted()) {
-                    throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(intake));
+                if (intake.isRejecting() || memory.isExhausted()) {
+                    throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(intake));
                 }
                 return intake;
             }
 
             // 3. Append.
             confirmer.recordDeferredRejections();
-            try (EffectTerms terms = effects.need(publisher.levelOf(message))) {
+            try (DurabilityScope terms = effects.require(publisher.levelOf(message))) {
                 long before = effects.lastPosition();
                 boolean isStored = publisher.publish(
-                        target, message, sender, new Origin(producerId, sequence), true);
+                        target, message, sender, new ProducerSequence(producerId, sequence), true);
                 confirmer.advance(sequence, before);
 
                 // 4. Confirm, once the append is as durable as the message requires.
@@ -134,9 +134,9 @@ public final class SendPipeline {
                     requireConfirmationsNearLimit();
                 }
             }
-        } catch (RefusedException e) {
+        } catch (RejectedException e) {
             confirmer.reject(sequence, e.code(), e.getMessage());
-            credit.giveBack(message.length());
+            credit.replenish(message.length());
         }
         return null;
     }
@@ -145,35 +145,35 @@ public final class SendPipeline {
     private void sendUnconfirmed(StoredMessage message) {
         try {
             if (throttle.isDiskFull() && memory.isFull()) {
-                throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+                throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            Target target = authorize(message);
+            SendTarget target = authorize(message);
             admission.admitUnconfirmed(message, target);
             publisher.publish(target, message, sender, null, true);
-        } catch (RefusedException e) {
-            publisher.logRefusal(sender.name(), e);
+        } catch (RejectedException e) {
+            publisher.logRejection(sender.name(), e);
         }
         requireConfirmationsNearLimit();
-        credit.giveBack(message.length(), lastTarget);
+        credit.replenish(message.length(), lastTarget);
     }
 
     /** The commit publishes and confirms the message. A rejection marks the transaction rollback-only. */
     private void sendTransacted(StoredMessage message) {
         try {
             if (throttle.isDiskFull()) {
-                throw new RefusedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+                throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            Target target = authorize(message);
+            SendTarget target = authorize(message);
             admission.admitTransacted(message, target);
             transaction.add(target, message);
-        } catch (RefusedException e) {
-            transaction.addRefused(e.code(), e.getMessage());
+        } catch (RejectedException e) {
+            transaction.addRejected(e.code(), e.getMessage());
         }
-        credit.giveBack(message.length());
+        credit.replenish(message.length());
     }
 
     /** Resolves the message's destination and checks that the client has permission to send to it. */
-    private Target authorize(StoredMessage message) throws RefusedException {
+    private SendTarget authorize(StoredMessage message) throws RejectedException {
         lastTarget = publisher.route(message, lastTarget, permissions);
         return lastTarget;
     }
@@ -184,8 +184,8 @@ public final class SendPipeline {
         transaction.targets().forEach(target -> {
             try {
                 permissions.checkSend(target.nameText(), target.isQueue());
-            } catch (RefusedException e) {
-                transaction.addRefused(e.code(), e.getMessage());
+            } catch (RejectedException e) {
+                transaction.addRejected(e.code(), e.getMessage());
             }
         });
     }
@@ -198,7 +198,7 @@ public final class SendPipeline {
     }
 
     /** Rejects a send that has waited too long for a full or paused destination. */
-    void onTimeout(long sequence, int length, Intake obstacle, long waitedMs) {
+    void onTimeout(long sequence, int length, DestinationSendGate obstacle, long waitedMs) {
         confirmer.rejectTimedOut(sequence, length, obstacle, waitedMs);
     }
 
@@ -211,13 +211,13 @@ public final class SendPipeline {
         traffic.onDamagedInTransit();
         if (sequence != 0 || isTransacted) {
             // The client counts attempts by this text, so it must not vary with the damage.
-            throw new ViolationException(
+            throw new ProtocolViolationException(
                     ErrorCode.DAMAGED_IN_TRANSIT,
                     "sent message failed its checksum: session=" + sessionNumber + " sequence=" + sequence
                             + " checksum=" + Integer.toHexString(message.checksum()));
         }
         credit.use(message.length());
-        credit.giveBack(message.length());
+        credit.replenish(message.length());
         LOGGER.warn(
                 "non-persistent message failed its checksum and was dropped: client={} length={}",
                 sender.name(),

@@ -1,12 +1,12 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.Deliveries;
-import io.epona.broker.delivery.Returns;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.EffectTerms;
+import io.epona.broker.store.DurabilityScope;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.transaction.BranchWork;
-import io.epona.broker.transaction.Range;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
@@ -16,17 +16,17 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     /** The scratch list is shrunk after a range of more messages than this. */
     private static final int KEPT_CAPACITY = 64 * 1024;
 
-    private final Int2ObjectHashMap<ClientConsumer> consumers;
-    private final ConnectionConsumers connectionConsumers;
+    private final Int2ObjectHashMap<BrokerConsumer> consumers;
+    private final BrokerConsumerRegistry connectionConsumers;
     private final SessionConfirmer confirmer;
     private final EffectWriter effects;
-    private final Deliveries deliveries;
+    private final DeliveryScheduler deliveries;
     private final LongArrayList removed = new LongArrayList();
 
     SessionAcknowledger(
-            Service service,
-            Int2ObjectHashMap<ClientConsumer> consumers,
-            ConnectionConsumers connectionConsumers,
+            SessionDependencies service,
+            Int2ObjectHashMap<BrokerConsumer> consumers,
+            BrokerConsumerRegistry connectionConsumers,
             SessionConfirmer confirmer) {
         this.consumers = consumers;
         this.connectionConsumers = connectionConsumers;
@@ -39,10 +39,10 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
      * Removes the acknowledged messages. An empty collection requests a confirmation once all earlier acknowledgements
      * are durable.
      */
-    public void acknowledge(long sequence, Collection<Range> ranges) {
+    public void acknowledge(long sequence, Collection<DeliveryIdRange> ranges) {
         boolean isAwaited = ranges.isEmpty();
-        try (EffectTerms terms = effects.patient(!isAwaited)) {
-            for (Range range : ranges) {
+        try (DurabilityScope terms = effects.deferrable(!isAwaited)) {
+            for (DeliveryIdRange range : ranges) {
                 remove(range, true);
             }
             if (isAwaited) {
@@ -57,20 +57,20 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     }
 
     @Override
-    public boolean isConsuming(MessageQueue queue, Collection<Range> ranges) {
+    public boolean isConsuming(MessageQueue queue, Collection<DeliveryIdRange> ranges) {
         return ranges.stream()
                 .map(range -> consumers.get(range.consumer()))
                 .anyMatch(consumer -> consumer != null && consumer.queue() == queue);
     }
 
     @Override
-    public void removeInTransaction(Range range) {
+    public void removeInTransaction(DeliveryIdRange range) {
         remove(range, false);
     }
 
     /** @param endsGroup false within a transaction, whose commit record ends the group of effects */
-    private void remove(Range range, boolean endsGroup) {
-        ClientConsumer consumer = consumers.get(range.consumer());
+    private void remove(DeliveryIdRange range, boolean endsGroup) {
+        BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer == null) {
             return;
         }
@@ -86,25 +86,25 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
             removed.clear();
             removed.trimToSize();
         }
-        connectionConsumers.dropIfSpent(consumer);
+        connectionConsumers.removeIfSettled(consumer);
     }
 
     /** Moves unacknowledged deliveries to an XA branch. */
-    void take(Range range, BranchWork work) {
-        ClientConsumer consumer = consumers.get(range.consumer());
+    void take(DeliveryIdRange range, XaBranchWork work) {
+        BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
             MessageQueue queue = consumer.queue();
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> work.addConsumed(queue, chunk, index));
-            connectionConsumers.dropIfSpent(consumer);
+            connectionConsumers.removeIfSettled(consumer);
         }
     }
 
     /** Requeues messages that were delivered to the application. */
-    void giveBack(Range range) {
-        ClientConsumer consumer = consumers.get(range.consumer());
+    void giveBack(DeliveryIdRange range) {
+        BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
-            consumer.putBack(range.from(), range.to(), Returns.Reason.DELIVERED);
-            connectionConsumers.dropIfSpent(consumer);
+            consumer.requeue(range.from(), range.to(), RedeliveryHandler.RequeueReason.DELIVERED);
+            connectionConsumers.removeIfSettled(consumer);
         }
     }
 
@@ -113,19 +113,19 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
      *
      * @param delivered for each consumer, the last delivery that reached the application
      */
-    void recover(Iterable<Range> delivered) {
-        for (Range range : delivered) {
-            ClientConsumer consumer = consumers.get(range.consumer());
+    void recover(Iterable<DeliveryIdRange> delivered) {
+        for (DeliveryIdRange range : delivered) {
+            BrokerConsumer consumer = consumers.get(range.consumer());
             if (consumer != null) {
-                consumer.putBack(Long.MIN_VALUE, range.to(), Returns.Reason.DELIVERED);
+                consumer.requeue(Long.MIN_VALUE, range.to(), RedeliveryHandler.RequeueReason.DELIVERED);
             }
         }
-        for (ClientConsumer consumer : consumers.values().toArray(new ClientConsumer[0])) {
+        for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
-            consumer.putBack(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? Returns.Reason.DELIVERED : Returns.Reason.UNSEEN);
+            consumer.requeue(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? RedeliveryHandler.RequeueReason.DELIVERED : RedeliveryHandler.RequeueReason.UNSEEN);
             consumer.clearCredit();
-            connectionConsumers.dropIfSpent(consumer);
+            connectionConsumers.removeIfSettled(consumer);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.Confirmations;
-import io.epona.broker.agent.Peer;
-import io.epona.broker.destination.Intake;
+import io.epona.broker.agent.PendingConfirmations;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.Producers;
+import io.epona.broker.store.ProducerSequences;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
@@ -13,16 +13,16 @@ import java.util.function.Consumer;
  * producer's sequence so that a resend gets the same outcome. Confirmations are cumulative: one frame covers all that
  * became durable together. Event loop only.
  */
-final class SessionConfirmer implements Confirmations.Listener {
+final class SessionConfirmer implements PendingConfirmations.Listener {
     private final CurrentSocket socket;
-    private final Population population;
+    private final ConnectionTotals population;
     private final int number;
     private final long producerId;
     private final ProducerCredit credit;
     private final EffectWriter effects;
-    private final Producers producers;
-    private final Confirmations confirmations;
-    private final OutgoingFrames frames;
+    private final ProducerSequences producers;
+    private final PendingConfirmations confirmations;
+    private final BrokerFrameEncoder frames;
 
     private long confirmedSequence;
     private int unconfirmedCount;
@@ -31,9 +31,9 @@ final class SessionConfirmer implements Confirmations.Listener {
     private boolean isAcknowledgeDue;
 
     SessionConfirmer(
-            Service service,
+            SessionDependencies service,
             CurrentSocket socket,
-            Population population,
+            ConnectionTotals population,
             int number,
             long producerId,
             ProducerCredit credit) {
@@ -55,7 +55,7 @@ final class SessionConfirmer implements Confirmations.Listener {
 
     /** Journals the rejections that were deferred. Must precede the producer's next effect. */
     void recordDeferredRejections() {
-        producers.recordRefusals(producerId, effects);
+        producers.recordPendingRejections(producerId, effects);
     }
 
     /** Confirms the acknowledgements up to a sequence once the journal is durable up to the position. */
@@ -80,8 +80,8 @@ final class SessionConfirmer implements Confirmations.Listener {
      * Rejects a sequence immediately, without a journal record: a full journal has no room for many of them. The record
      * is written before the producer's next effect.
      */
-    void refuseForNow(long sequence, ErrorCode code, String text) {
-        producers.refuse(producerId, sequence, code);
+    void rejectUnjournaled(long sequence, ErrorCode code, String text) {
+        producers.rejectUnrecorded(producerId, sequence, code);
         socket.write(peer -> frames.sendRejected(peer, number, sequence, code, text));
     }
 
@@ -98,14 +98,14 @@ final class SessionConfirmer implements Confirmations.Listener {
         }
     }
 
-    void repeat(long sequence, int creditBytes) {
+    void repeatOutcome(long sequence, int creditBytes) {
         ErrorCode rejection = producers.rejection(producerId, sequence);
         if (rejection == null) {
             confirm(effects.confirmablePosition(), sequence, creditBytes);
         } else {
             afterDurable(
                     peer -> frames.sendRejected(peer, number, sequence, rejection, "duplicate of a rejected request"));
-            credit.giveBack(creditBytes);
+            credit.replenish(creditBytes);
         }
     }
 
@@ -117,12 +117,12 @@ final class SessionConfirmer implements Confirmations.Listener {
         afterDurable(peer -> frames.sendRejected(peer, number, sequence, code, text));
     }
 
-    void afterDurable(Consumer<Peer> answer) {
+    void afterDurable(Consumer<ClientSocket> answer) {
         confirmations.addTask(effects.lastPosition(), () -> socket.write(answer));
     }
 
     @Override
-    public boolean hasNothingToTell() {
+    public boolean hasNothingToFlush() {
         return !isConfirmDue && !isAcknowledgeDue;
     }
 
@@ -131,7 +131,7 @@ final class SessionConfirmer implements Confirmations.Listener {
         unconfirmedCount--;
         confirmedSequence = sequence;
         isConfirmDue = true;
-        credit.giveBack(creditBytes);
+        credit.replenish(creditBytes);
     }
 
     @Override
@@ -141,8 +141,8 @@ final class SessionConfirmer implements Confirmations.Listener {
     }
 
     @Override
-    public void tell() {
-        Peer peer = socket.peer();
+    public void flush() {
+        ClientSocket peer = socket.peer();
         if (peer != null) {
             if (isConfirmDue) {
                 frames.sendConfirmed(peer, number, confirmedSequence);
@@ -161,13 +161,13 @@ final class SessionConfirmer implements Confirmations.Listener {
     }
 
     /** Rejects a send or commit that has waited too long for a full or paused destination. */
-    void rejectTimedOut(long sequence, int creditBytes, Intake obstacle, long waitedMs) {
-        refuseForNow(sequence, ErrorCode.SEND_TIMED_OUT, describe(obstacle) + " waitedMs=" + waitedMs);
-        credit.giveBack(creditBytes);
+    void rejectTimedOut(long sequence, int creditBytes, DestinationSendGate obstacle, long waitedMs) {
+        rejectUnjournaled(sequence, ErrorCode.SEND_TIMED_OUT, describe(obstacle) + " waitedMs=" + waitedMs);
+        credit.replenish(creditBytes);
     }
 
     /** Returns the error text for a destination that accepts no messages, naming its slowest consumer. */
-    String describe(Intake obstacle) {
+    String describe(DestinationSendGate obstacle) {
         return obstacle.describe() + population.slowestAt(obstacle.fullQueue());
     }
 }

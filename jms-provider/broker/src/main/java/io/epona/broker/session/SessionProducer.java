@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.Sender;
-import io.epona.broker.transaction.Transaction;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.transaction.TransactionSendBuffer;
 
 /**
  * The producing side of one session: the identity and state that its sends and its commits share.
@@ -13,8 +13,8 @@ import io.epona.broker.transaction.Transaction;
 record SessionProducer(
         int sessionNumber,
         long id,
-        Sender sender,
-        Transaction transaction,
+        SenderIdentity sender,
+        TransactionSendBuffer transaction,
         ProducerCredit credit,
-        HeldWork blocked,
+        BlockedSendQueue blocked,
         SessionConfirmer confirmer) {}

@@ -33,8 +33,8 @@ public final class SlowConsumerEvent extends Event {
     private long lastAcknowledged;
 
     /** Emits an event for each slow consumer of the connection. */
-    public static void tell(Connection connection, long nowMs) {
-        for (ClientConsumer consumer : connection.consumers().all()) {
+    public static void emitFor(BrokerConnection connection, long nowMs) {
+        for (BrokerConsumer consumer : connection.consumers().all()) {
             SlowConsumerEvent event = new SlowConsumerEvent();
             if (event.shouldCommit() && consumer.isSlow(nowMs)) {
                 event.destination = consumer.queue().fullName().uri();

@@ -33,7 +33,7 @@ public record DeliveryPolicy(
     public static final double MAX_BACKOFF = 100;
 
     /** Stands for the name of the destination. */
-    private static final char PLACE = '*';
+    private static final char PLACEHOLDER = '*';
 
     /** Ten deliveries without delay, then {@code DLQ.<name>}; expired messages are discarded. */
     public static final DeliveryPolicy DEFAULT = new DeliveryPolicy(10, 0, 2, 60_000, 0.1, "DLQ.*", "");
@@ -59,14 +59,14 @@ public record DeliveryPolicy(
 
     /** The queue that a pattern such as {@code DLQ.*} names for a destination. A name that gets too long is truncated. */
     public static String queueOf(String pattern, String destination) {
-        int at = pattern.indexOf(PLACE);
+        int at = pattern.indexOf(PLACEHOLDER);
         String name = at < 0 ? pattern : pattern.substring(0, at) + destination + pattern.substring(at + 1);
         return Utf8.truncate(name, Protocol.MAX_NAME_LENGTH);
     }
 
     /** The destination for which a pattern names this queue; an empty string for any destination, null for none. */
     static String sourceOf(String pattern, String queue) {
-        int at = pattern.indexOf(PLACE);
+        int at = pattern.indexOf(PLACEHOLDER);
         if (at < 0) {
             return !pattern.isEmpty() && pattern.equals(queue) ? "" : null;
         }

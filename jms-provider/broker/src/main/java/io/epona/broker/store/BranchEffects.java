@@ -38,7 +38,7 @@ public final class BranchEffects {
      *
      * @param clientId the JMS client id of the connection that started the branch, empty for none
      */
-    public record Origin(ConnectionId connection, String clientId, long startedMs) {}
+    public record BranchOrigin(ConnectionId connection, String clientId, long startedMs) {}
 
     /** Records a message sent by a branch that is being prepared. Leaves the group open. */
     public void sent(long branch, StoredMessage message) {
@@ -88,7 +88,7 @@ public final class BranchEffects {
      *
      * @param producers ids of the participating sessions
      */
-    public void prepared(long branch, BranchXid xid, Origin origin, long preparedMs, LongArrayList producers) {
+    public void prepared(long branch, BranchXid xid, BranchOrigin origin, long preparedMs, LongArrayList producers) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         byte[] clientId = origin.clientId().getBytes(StandardCharsets.UTF_8);

@@ -1,6 +1,6 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -33,7 +33,7 @@ public final class DamageReports {
     }
 
     /** Reports that the message of a queue entry is damaged. */
-    public void report(EntryChunk chunk, int index) {
+    public void report(QueueEntryChunk chunk, int index) {
         entries.add(new Entry(MessageQueue.of(chunk), chunk.number(index)));
         onReport.run();
     }

@@ -2,7 +2,7 @@ package io.epona.broker.store;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
@@ -29,35 +29,35 @@ public final class EffectWriter {
     private final QueueEffects queues;
     private final ProducerEffects producers;
     private final DestinationEffects destinations;
-    private final PackedEntries packed = new PackedEntries();
+    private final PackedQueueEntries packed = new PackedQueueEntries();
     private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
 
-    private final Durability usualLevel;
-    private EffectTerms terms;
-    private DurabilityLevel demand = DurabilityLevel.OS;
+    private final Durability defaultLevel;
+    private DurabilityScope scope;
+    private DurabilityLevel requiredLevel = DurabilityLevel.OS;
     private long lastPosition = -1;
     private long groupPosition = -1;
     private boolean isGroupOpen;
-    private boolean hasPatient;
+    private boolean hasDeferrable;
     private boolean hasUrgent;
     private boolean isJoining;
     private boolean isEndAwaited;
 
-    /** @param usualLevel the default durability of effects */
-    public EffectWriter(Durability usualLevel) {
-        this(usualLevel, new EffectsFormat());
+    /** @param defaultLevel the default durability of effects */
+    public EffectWriter(Durability defaultLevel) {
+        this(defaultLevel, new EffectsFormat());
     }
 
     /** Creates a writer that shares the active format version with another writer. */
-    public EffectWriter(Durability usualLevel, EffectsFormat format) {
-        this.usualLevel = usualLevel;
+    public EffectWriter(Durability defaultLevel, EffectsFormat format) {
+        this.defaultLevel = defaultLevel;
         this.format = format;
         sink = new VersionedSink(format::active);
         messages = new MessageEffects(sink);
         queues = new QueueEffects(sink);
         producers = new ProducerEffects(sink);
         destinations = new DestinationEffects(sink);
-        terms = new EffectTerms(this, null, usualLevel);
+        scope = new DurabilityScope(this, null, defaultLevel);
     }
 
     /** The schema version that may be written. */
@@ -66,50 +66,50 @@ public final class EffectWriter {
     }
 
     /** Opens a scope in which effects require this durability. */
-    public EffectTerms need(Durability level) {
-        terms = terms.within(level, terms.isPatient());
-        return terms;
+    public DurabilityScope require(Durability level) {
+        scope = scope.nested(level, scope.isDeferrable());
+        return scope;
     }
 
     /** Opens a scope that sets whether writing effects may be deferred to join a later batch. */
-    public EffectTerms patient(boolean isPatient) {
-        terms = terms.within(terms.level(), isPatient);
-        return terms;
+    public DurabilityScope deferrable(boolean isDeferrable) {
+        scope = scope.nested(scope.level(), isDeferrable);
+        return scope;
     }
 
     /** Closes the innermost scope and restores the outer one. */
-    void close(EffectTerms closed, EffectTerms outer) {
-        assert terms == closed : "an inner durability scope is still open";
-        terms = outer;
+    void close(DurabilityScope closed, DurabilityScope outer) {
+        assert scope == closed : "an inner durability scope is still open";
+        scope = outer;
     }
 
     /** The default durability of effects. */
-    public Durability usualLevel() {
-        return usualLevel;
+    public Durability defaultLevel() {
+        return defaultLevel;
     }
 
-    /** Whether a non-deferrable effect was written since {@link #takeDemand}. */
+    /** Whether a non-deferrable effect was written since {@link #takeRequiredLevel}. */
     public boolean isAnyUrgent() {
         return hasUrgent;
     }
 
-    /** Whether effects were written since {@link #takeDemand}, and all of them are deferrable. */
-    public boolean areAllPatient() {
-        return hasPatient && !hasUrgent;
+    /** Whether effects were written since {@link #takeRequiredLevel}, and all of them are deferrable. */
+    public boolean areAllDeferrable() {
+        return hasDeferrable && !hasUrgent;
     }
 
     /** Returns and resets the highest durability that an effect has required since the last call. */
-    public DurabilityLevel takeDemand() {
-        hasPatient = false;
+    public DurabilityLevel takeRequiredLevel() {
+        hasDeferrable = false;
         hasUrgent = false;
-        DurabilityLevel taken = demand;
-        demand = DurabilityLevel.OS;
+        DurabilityLevel taken = requiredLevel;
+        requiredLevel = DurabilityLevel.OS;
         return taken;
     }
 
-    /** The {@link EffectTerms#confirmablePosition} of the innermost open scope. */
+    /** The {@link DurabilityScope#confirmablePosition} of the innermost open scope. */
     public long confirmablePosition() {
-        return terms.confirmablePosition();
+        return scope.confirmablePosition();
     }
 
     /** Whether a group has been started and not ended. */
@@ -128,7 +128,7 @@ public final class EffectWriter {
     }
 
     /** The producer of a message and its sequence number, 0 for none. */
-    public record Origin(long producerId, long sequence) {}
+    public record ProducerSequence(long producerId, long sequence) {}
 
     /**
      * Records that a message was added to its target queues.
@@ -140,7 +140,7 @@ public final class EffectWriter {
      */
     public long messageAdded(
             long number,
-            Origin origin,
+            ProducerSequence origin,
             IntArrayList targets,
             boolean isSpilled,
             StoredMessage message,
@@ -167,25 +167,25 @@ public final class EffectWriter {
     /** Records that a send or commit was permanently rejected. */
     public void sequenceRejected(long producerId, long sequence, ErrorCode code) {
         producers.sequenceRejected(producerId, sequence, code);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records that a producer's deduplication state is no longer needed. */
     public void producerForgotten(long producerId) {
         producers.forgotten(producerId);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records that a connection started consuming from a queue. */
     public void consumersAttached(ConnectionId connection, int queue) {
         queues.consumersAttached(connection, queue);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records that a connection stopped consuming from a queue. */
     public void consumersDetached(ConnectionId connection, int queue) {
         queues.consumersDetached(connection, queue);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /**
@@ -204,7 +204,7 @@ public final class EffectWriter {
             LongArrayList duesMs,
             StoredMessage message) {
         messages.relocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
-        return commitAlone();
+        return commitAsOwnGroup();
     }
 
     /** Records the highest message and destination numbers assigned so far. */
@@ -214,29 +214,29 @@ public final class EffectWriter {
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .lastMessage(lastMessage)
                 .lastDestination(lastDestination);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records the last sequence number of a producer. */
     public void producerAdvanced(long producerId, long sequence) {
         producers.advanced(producerId, sequence);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
-    public void messagesIndexed(int queue, int priority, EntryChunk chunk) {
+    public void messagesIndexed(int queue, int priority, QueueEntryChunk chunk) {
         packed.pack(chunk);
         if (packed.count() == 0) {
             return;
         }
         queues.messagesIndexed(queue, priority, packed);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records that a queue or topic exists. */
     public void destinationCreated(int destination, boolean isQueue, String name) {
         destinations.created(destination, isQueue, name);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /**
@@ -251,25 +251,25 @@ public final class EffectWriter {
     /** Records that a durable subscription exists. */
     public void subscriptionCreated(SubscriptionFields fields) {
         destinations.subscriptionCreated(fields);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records the deletion of a durable subscription. */
     public void subscriptionDeleted(int queue) {
         destinations.subscriptionDeleted(queue);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records the deletion of a queue or topic. */
     public void destinationDeleted(int destination) {
         destinations.deleted(destination);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** Records the complete set of properties of a queue or topic. */
     public void propertiesSet(int destination, Map<String, String> values) {
         destinations.propertiesSet(destination, values);
-        commitAlone();
+        commitAsOwnGroup();
     }
 
     /** The position of the last effect, or -1 if there is none. Its result may be confirmed once that is durable. */
@@ -292,22 +292,22 @@ public final class EffectWriter {
             groupPosition = lastPosition;
         }
         isGroupOpen = !endsGroup;
-        if (terms.level() == Durability.FSYNC) {
-            demand = DurabilityLevel.FSYNC;
+        if (scope.level() == Durability.FSYNC) {
+            requiredLevel = DurabilityLevel.FSYNC;
         }
-        hasPatient |= terms.isPatient();
-        hasUrgent |= !terms.isPatient();
+        hasDeferrable |= scope.isDeferrable();
+        hasUrgent |= !scope.isDeferrable();
         return lastPosition;
     }
 
     /** A task that writes effects. */
     @FunctionalInterface
-    public interface Writing<E extends Exception> {
+    public interface WriteTask<E extends Exception> {
         void run() throws E;
     }
 
     /** Puts effects that would be separate groups into one group with the next effect, which must end that group. */
-    public <E extends Exception> void joinNext(Writing<E> writing) throws E {
+    public <E extends Exception> void joinNext(WriteTask<E> writing) throws E {
         isJoining = true;
         try {
             writing.run();
@@ -318,7 +318,7 @@ public final class EffectWriter {
     }
 
     /** Commits an effect that is its own group. Inside another group, it would end that group prematurely. */
-    private long commitAlone() {
+    private long commitAsOwnGroup() {
         assert isJoining || isEndAwaited || !isGroupOpen : "previous group is still open";
         isEndAwaited = false;
         return commit(!isJoining);

@@ -21,7 +21,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>Event loop only.
  */
-public final class EffectsFormat implements Recorded {
+public final class EffectsFormat implements JournaledState {
     /** The version assumed for a journal that records none, and for a node that advertises none. */
     public static final int BASELINE = 6;
 
@@ -49,7 +49,7 @@ public final class EffectsFormat implements Recorded {
         int next = Math.min(version, SUPPORTED);
         if (next > active && !effects.isGroupOpen()) {
             active = next;
-            effects.need(Durability.FSYNC).run(() -> write(effects));
+            effects.require(Durability.FSYNC).run(() -> write(effects));
             recordedAt = effects.lastPosition();
         }
     }
@@ -84,12 +84,12 @@ public final class EffectsFormat implements Recorded {
     }
 
     @Override
-    public List<Consumer<EffectWriter>> statements() {
+    public List<Consumer<EffectWriter>> checkpointSteps() {
         return active == BASELINE ? List.of() : List.of(this::write);
     }
 
     @Override
-    public boolean recordAgain(long position, EffectWriter effects, int limit) {
+    public boolean rewriteBefore(long position, EffectWriter effects, int limit) {
         if (active > BASELINE && recordedAt < position) {
             write(effects);
             recordedAt = effects.lastPosition();

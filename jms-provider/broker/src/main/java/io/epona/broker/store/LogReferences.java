@@ -1,29 +1,29 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.journal.JournalSegment;
-import io.epona.journal.JournalSegment.References;
+import io.epona.journal.JournalSegment.SegmentReferences;
 
 /** Maintains the journal's reference counts for the records that queue entries refer to. Event loop only. */
 public final class LogReferences {
-    private References journal;
+    private SegmentReferences journal;
     /** The bounds of the segment that held the previous chunk's messages. */
     private long start;
 
     private long end;
 
     /** Called once, after recovery. */
-    public void open(References openedJournal) {
+    public void open(SegmentReferences openedJournal) {
         journal = openedJournal;
     }
 
     /** Adds the reference of an entry, if its message is in the journal. */
-    public void retain(EntryChunk chunk, int index) {
+    public void retain(QueueEntryChunk chunk, int index) {
         retain(chunk.position(index), chunk.share(index));
     }
 
-    /** Like {@link #retain(EntryChunk, int)}, for an entry that is being created. */
+    /** Like {@link #retain(QueueEntryChunk, int)}, for an entry that is being created. */
     public void retain(long position, int share) {
         if (position >= 0) {
             journal.retain(position, share);
@@ -31,7 +31,7 @@ public final class LogReferences {
     }
 
     /** Removes the reference of an entry, if its message is in the journal. */
-    public void release(EntryChunk chunk, int index) {
+    public void release(QueueEntryChunk chunk, int index) {
         if (chunk.position(index) >= 0) {
             journal.release(chunk.position(index), chunk.share(index));
         }
@@ -42,11 +42,11 @@ public final class LogReferences {
      * lies in one segment is counted in a single call.
      */
     public void retainAll(MessageQueue queue) {
-        queue.forEachChunk(this::retainRun);
+        queue.forEachChunk(this::retainChunk);
     }
 
-    private void retainRun(EntryChunk chunk) {
-        long kept = chunk.keptLength();
+    private void retainChunk(QueueEntryChunk chunk) {
+        long kept = chunk.retainedBytes();
         if (chunk.liveCount() == 0) {
             return;
         }

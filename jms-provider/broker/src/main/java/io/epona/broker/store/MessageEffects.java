@@ -3,7 +3,7 @@ package io.epona.broker.store;
 import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessageRelocatedEncoder;
-import io.epona.broker.store.EffectWriter.Origin;
+import io.epona.broker.store.EffectWriter.ProducerSequence;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -22,7 +22,7 @@ final class MessageEffects {
         this.sink = sink;
     }
 
-    void added(long number, Origin origin, IntArrayList targets, boolean isSpilled, StoredMessage message) {
+    void added(long number, ProducerSequence origin, IntArrayList targets, boolean isSpilled, StoredMessage message) {
         int targetsLength = MessageAddedEncoder.TargetsEncoder.HEADER_SIZE
                 + targets.size() * MessageAddedEncoder.TargetsEncoder.sbeBlockLength();
         int length = HEADER

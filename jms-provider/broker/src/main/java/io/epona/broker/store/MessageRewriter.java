@@ -1,7 +1,7 @@
 package io.epona.broker.store;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.Part;
+import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
@@ -50,7 +50,7 @@ public final class MessageRewriter {
     public StoredMessage toQueue(StoredMessage source, String queue, long dueMs) {
         begin(source, queue);
         setDue(dueMs);
-        append(message.end(Part.DESTINATION), source.offset() + source.length());
+        append(message.end(MessagePart.DESTINATION), source.offset() + source.length());
         return new StoredMessage(copy, 0, length);
     }
 
@@ -65,9 +65,9 @@ public final class MessageRewriter {
         begin(source, queue);
         encoder.expirationMs(0);
         setDue(dueMs);
-        append(message.end(Part.DESTINATION), message.end(Part.REPLY_TO));
-        appendProperties(message.bytes(Part.PROPERTIES), properties);
-        append(message.end(Part.PROPERTIES), source.offset() + source.length());
+        append(message.end(MessagePart.DESTINATION), message.end(MessagePart.REPLY_TO));
+        appendProperties(message.bytes(MessagePart.PROPERTIES), properties);
+        append(message.end(MessagePart.PROPERTIES), source.offset() + source.length());
         return new StoredMessage(copy, 0, length);
     }
 
@@ -75,18 +75,18 @@ public final class MessageRewriter {
      * Copies a message for a replay, marking it as replayed and clearing its expiration. Faster than adding arbitrary
      * properties, because a replay may cover millions of messages.
      */
-    public StoredMessage toQueueAgain(StoredMessage source, String queue, long dueMs) {
+    public StoredMessage replayToQueue(StoredMessage source, String queue, long dueMs) {
         begin(source, queue);
-        return again(source, dueMs);
+        return finishReplay(source, dueMs);
     }
 
-    /** Like {@link #toQueueAgain}, but the message keeps its destination. */
-    public StoredMessage thereAgain(StoredMessage source, long dueMs) {
+    /** Like {@link #replayToQueue}, but the message keeps its destination. */
+    public StoredMessage replayToOriginal(StoredMessage source, long dueMs) {
         message.wrap(source.buffer(), source.offset(), source.length());
         length = 0;
-        append(source.offset(), message.end(Part.DESTINATION));
+        append(source.offset(), message.end(MessagePart.DESTINATION));
         encoder.wrap(copy, Protocol.HEADER_LENGTH);
-        return again(source, dueMs);
+        return finishReplay(source, dueMs);
     }
 
     private void setDue(long dueMs) {
@@ -96,19 +96,19 @@ public final class MessageRewriter {
         }
     }
 
-    private StoredMessage again(StoredMessage source, long dueMs) {
+    private StoredMessage finishReplay(StoredMessage source, long dueMs) {
         encoder.expirationMs(0);
         setDue(dueMs);
-        append(message.end(Part.DESTINATION), message.end(Part.REPLY_TO));
-        int start = message.offset(Part.PROPERTIES);
-        int formerLength = message.length(Part.PROPERTIES);
+        append(message.end(MessagePart.DESTINATION), message.end(MessagePart.REPLY_TO));
+        int start = message.offset(MessagePart.PROPERTIES);
+        int formerLength = message.length(MessagePart.PROPERTIES);
         if (formerLength == 0 || isExtensible(source.buffer(), start, formerLength)) {
             appendReplayed(start, formerLength);
         } else {
             appendProperties(
-                    message.bytes(Part.PROPERTIES), Map.of(new String(REPLAYED, StandardCharsets.UTF_8), true));
+                    message.bytes(MessagePart.PROPERTIES), Map.of(new String(REPLAYED, StandardCharsets.UTF_8), true));
         }
-        append(message.end(Part.PROPERTIES), source.offset() + source.length());
+        append(message.end(MessagePart.PROPERTIES), source.offset() + source.length());
         return new StoredMessage(copy, 0, length);
     }
 
@@ -173,7 +173,7 @@ public final class MessageRewriter {
     private void begin(StoredMessage source, String queue) {
         message.wrap(source.buffer(), source.offset(), source.length());
         length = 0;
-        append(source.offset(), message.offset(Part.DESTINATION) - Short.BYTES);
+        append(source.offset(), message.offset(MessagePart.DESTINATION) - Short.BYTES);
         encoder.wrap(copy, Protocol.HEADER_LENGTH).destinationKind(DestinationKind.QUEUE);
         byte[] name = queue.getBytes(StandardCharsets.UTF_8);
         copy.checkLimit(length + Short.BYTES + name.length);

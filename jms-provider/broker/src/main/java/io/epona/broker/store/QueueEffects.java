@@ -38,7 +38,7 @@ final class QueueEffects {
         }
     }
 
-    void messagesIndexed(int queue, int priority, PackedEntries packed) {
+    void messagesIndexed(int queue, int priority, PackedQueueEntries packed) {
         int length = HEADER
                 + MessagesIndexedEncoder.BLOCK_LENGTH
                 + MessagesIndexedEncoder.entriesHeaderLength()

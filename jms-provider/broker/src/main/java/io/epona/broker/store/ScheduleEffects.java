@@ -22,7 +22,7 @@ public final class ScheduleEffects {
     }
 
     /** The definition of a schedule. */
-    public record Fields(
+    public record ScheduleFields(
             long schedule,
             boolean isForQueue,
             String name,
@@ -37,7 +37,7 @@ public final class ScheduleEffects {
      *
      * @param endsGroup false if the next effect belongs to the same group
      */
-    public void created(Fields fields, boolean endsGroup) {
+    public void created(ScheduleFields fields, boolean endsGroup) {
         byte[] body = bytes(fields.body());
         int length = HEADER
                 + ScheduleCreatedEncoder.BLOCK_LENGTH

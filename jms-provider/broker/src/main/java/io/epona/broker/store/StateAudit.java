@@ -1,10 +1,10 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.EntryChunk;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueAudit;
 import io.epona.journal.JournalSegment;
-import io.epona.journal.JournalSegment.References;
+import io.epona.journal.JournalSegment.SegmentReferences;
 import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ public final class StateAudit {
     /** One fault can affect millions of entries. */
     private static final int DISCREPANCY_LIMIT = 100;
 
-    private final References journal;
-    private final MessageMemory memory;
+    private final SegmentReferences journal;
+    private final InMemoryMessageStore memory;
     private final List<String> discrepancies = new ArrayList<>();
     private final Map<MessageQueue, QueueAudit> queues = new IdentityHashMap<>();
     private final Long2LongCounterMap slotReferences = new Long2LongCounterMap(0);
@@ -31,14 +31,14 @@ public final class StateAudit {
     private final long[] segmentReferences;
     private long liveLength;
 
-    public StateAudit(References journal, MessageMemory memory) {
+    public StateAudit(SegmentReferences journal, InMemoryMessageStore memory) {
         this.journal = journal;
         this.memory = memory;
         segmentStarts = segmentStarts(journal);
         segmentReferences = new long[segmentStarts.length];
     }
 
-    private static long[] segmentStarts(References journal) {
+    private static long[] segmentStarts(SegmentReferences journal) {
         LongArrayList starts = new LongArrayList();
         long position = journal.oldestPosition();
         while (position < journal.appendPosition()) {
@@ -68,7 +68,7 @@ public final class StateAudit {
         }
     }
 
-    private void addEntry(EntryChunk chunk, int index) {
+    private void addEntry(QueueEntryChunk chunk, int index) {
         long position = chunk.position(index);
         if (position < 0) {
             addSlot(~position);
@@ -95,7 +95,7 @@ public final class StateAudit {
     }
 
     /** Counts an entry that a consumer or a branch has in flight. */
-    public void addInFlight(EntryChunk chunk, int index) {
+    public void addInFlight(QueueEntryChunk chunk, int index) {
         if (checkKnown(MessageQueue.of(chunk))) {
             queues.get(MessageQueue.of(chunk)).addInFlight(chunk, index);
         }

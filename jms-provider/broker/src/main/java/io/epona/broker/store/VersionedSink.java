@@ -28,7 +28,7 @@ final class VersionedSink {
     /** The version that introduced an effect type; a test compares this with the schema. */
     static int sinceVersion(int type) {
         return switch (type) {
-            case FormatActivatedEncoder.TEMPLATE_ID, LogStart.TYPE -> 7;
+            case FormatActivatedEncoder.TEMPLATE_ID, ExpectedLogStart.TYPE -> 7;
             case BatchLinkedEncoder.TEMPLATE_ID -> 8;
             case HistoryRescheduledEncoder.TEMPLATE_ID,
                     HistoryDeletedEncoder.TEMPLATE_ID,

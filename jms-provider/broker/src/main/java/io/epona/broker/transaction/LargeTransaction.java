@@ -1,6 +1,6 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.destination.Target;
+import io.epona.broker.destination.SendTarget;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.StateAudit;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -13,11 +13,11 @@ import java.util.List;
  */
 public final class LargeTransaction {
     private final long number;
-    private final List<Part> parts = new ArrayList<>();
+    private final List<DestinationSends> parts = new ArrayList<>();
     /** The parts whose destinations survive a restart. */
-    private final Int2ObjectHashMap<Part> byDestination = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<DestinationSends> byDestination = new Int2ObjectHashMap<>();
 
-    private long lastPlace;
+    private long lastOrdinal;
 
     /** @param number identifies the transaction in the journal */
     LargeTransaction(long number) {
@@ -31,23 +31,23 @@ public final class LargeTransaction {
      * @param destination the number of the queue or topic; 0 if it does not survive a restart
      * @param target null if it must be resolved again, as after a restart
      */
-    public record Part(int ordinal, int destination, Target target, MessageQueue messages) {}
+    public record DestinationSends(int ordinal, int destination, SendTarget target, MessageQueue messages) {}
 
     long number() {
         return number;
     }
 
-    public List<Part> parts() {
+    public List<DestinationSends> parts() {
         return parts;
     }
 
     /** The part for a target, created on demand. */
-    Part part(Target target) {
+    DestinationSends part(SendTarget target) {
         if (target.number() != 0) {
-            Part known = byDestination.get(target.number());
+            DestinationSends known = byDestination.get(target.number());
             return known != null ? known : add(target.number(), target);
         }
-        for (Part part : parts) {
+        for (DestinationSends part : parts) {
             if (part.target() == target) {
                 return part;
             }
@@ -56,14 +56,14 @@ public final class LargeTransaction {
     }
 
     /** The part for a recovered destination number, created on demand. */
-    public Part part(int destination) {
-        Part known = byDestination.get(destination);
+    public DestinationSends part(int destination) {
+        DestinationSends known = byDestination.get(destination);
         return known != null ? known : add(destination, null);
     }
 
-    private Part add(int destination, Target target) {
+    private DestinationSends add(int destination, SendTarget target) {
         MessageQueue messages = new MessageQueue(destination, "transaction " + number, true, work -> {});
-        Part part = new Part(parts.size(), destination, target, messages);
+        DestinationSends part = new DestinationSends(parts.size(), destination, target, messages);
         parts.add(part);
         if (destination != 0) {
             byDestination.put(destination, part);
@@ -72,22 +72,22 @@ public final class LargeTransaction {
     }
 
     /** Allocates the ordinal of the next message. */
-    long takePlace() {
-        return ++lastPlace;
+    long nextOrdinal() {
+        return ++lastOrdinal;
     }
 
     /** Ensures that later ordinals are greater than this recovered one. */
-    public void resumeAfter(long place) {
-        lastPlace = Math.max(lastPlace, place);
+    public void resumeAfter(long messageOrdinal) {
+        lastOrdinal = Math.max(lastOrdinal, messageOrdinal);
     }
 
-    public long lastPlace() {
-        return lastPlace;
+    public long lastOrdinal() {
+        return lastOrdinal;
     }
 
     int count() {
         long count = 0;
-        for (Part part : parts) {
+        for (DestinationSends part : parts) {
             count += part.messages().messageCount();
         }
         return (int) Math.min(Integer.MAX_VALUE, count);
@@ -95,16 +95,16 @@ public final class LargeTransaction {
 
     long length() {
         long length = 0;
-        for (Part part : parts) {
+        for (DestinationSends part : parts) {
             length += part.messages().byteCount();
         }
         return length;
     }
 
     /** A target that has been deleted since the send, or null. */
-    Target goneTarget() {
-        for (Part part : parts) {
-            if (part.target() != null && part.target().isGone()) {
+    SendTarget deletedTarget() {
+        for (DestinationSends part : parts) {
+            if (part.target() != null && part.target().isDeleted()) {
                 return part.target();
             }
         }

@@ -1,6 +1,6 @@
 package io.epona.broker.transport;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.settings.Budgets;
 import io.epona.journal.DurabilityListener;
@@ -32,19 +32,19 @@ import javax.net.ssl.SSLContext;
  * The broker's event loop and its sockets. Translates network events into calls on the core, and ends each duty cycle.
  * An error that the core does not handle is fatal: it is reported once, and all processing stops.
  */
-public final class BrokerTransport implements BrokerLoop, DurabilityListener {
+public final class BrokerTransport implements BrokerEventLoop, DurabilityListener {
     private static final int STOP_TIMEOUT_S = 10;
     private static final long LONG_SATURATION_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final Consumer<Throwable> onFailed;
-    private final Set<ClientPeer> peers = new HashSet<>();
-    private final List<ClientPeer> dirtyPeers = new ArrayList<>();
-    private final List<ClientPeer> flushedPeers = new ArrayList<>();
+    private final Set<BufferedClientSocket> peers = new HashSet<>();
+    private final List<BufferedClientSocket> dirtyPeers = new ArrayList<>();
+    private final List<BufferedClientSocket> flushedPeers = new ArrayList<>();
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
     private final Runnable durable = this::durable;
-    private final DutyCycles cycles;
+    private final DutyCycleScheduler cycles;
     private final Budgets budgets;
     private final TransportBudgets socketBudgets;
     private final OutboundBackpressure backpressure;
@@ -66,7 +66,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     public BrokerTransport(Budgets budgets, boolean hasTls, Consumer<Throwable> onFailed) {
         this.group = Transports.newServerLoop("epona-broker");
         this.loop = group.next();
-        this.cycles = new DutyCycles(loop, () -> guard(this::endCycle));
+        this.cycles = new DutyCycleScheduler(loop, () -> guard(this::endCycle));
         this.onFailed = onFailed;
         this.budgets = budgets;
         this.socketBudgets = new TransportBudgets(
@@ -123,7 +123,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
     }
 
     private FrameListener accept(FrameLink link) {
-        ClientPeer peer = new ClientPeer(this, link, backpressure);
+        BufferedClientSocket peer = new BufferedClientSocket(this, link, backpressure);
         peers.add(peer);
         guard(() -> peer.bind(core.accept(peer)));
         peer.updateReading();
@@ -154,7 +154,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         }
     }
 
-    void remove(ClientPeer peer) {
+    void remove(BufferedClientSocket peer) {
         peers.remove(peer);
     }
 
@@ -170,7 +170,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         return isSaturated && System.nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
     }
 
-    void markDirty(ClientPeer peer) {
+    void markDirty(BufferedClientSocket peer) {
         dirtyPeers.add(peer);
         requestCycle();
     }
@@ -197,7 +197,7 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
         if (isSaturated != core.isSaturated()) {
             isSaturated = !isSaturated;
             saturationChangedNs = System.nanoTime();
-            peers.forEach(ClientPeer::updateReading);
+            peers.forEach(BufferedClientSocket::updateReading);
         }
     }
 
@@ -270,14 +270,14 @@ public final class BrokerTransport implements BrokerLoop, DurabilityListener {
      * just disconnected would open its next connection on such a socket, where nothing responds.
      */
     private void endAll(ErrorCode code, String reason) {
-        List<ClientPeer> last = List.copyOf(peers);
+        List<BufferedClientSocket> last = List.copyOf(peers);
         guard(() -> {
             assert core.audit().isEmpty() : "audit failed: " + core.audit();
         });
         core.stop(code, reason);
         // The core knows only the clients that have completed the handshake.
-        last.forEach(ClientPeer::close);
-        last.forEach(ClientPeer::closeSocket);
+        last.forEach(BufferedClientSocket::close);
+        last.forEach(BufferedClientSocket::closeSocket);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.epona.broker.transport;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.protocol.transport.FrameBuffer;
 import io.epona.protocol.transport.OutboundBudget;
 import java.util.ArrayList;
@@ -13,14 +13,14 @@ final class OutboundBackpressure {
     private static final int POLL_MS = 2;
 
     private final OutboundBudget budget;
-    private final BrokerLoop loop;
-    private final Set<ClientPeer> unserved = new LinkedHashSet<>();
+    private final BrokerEventLoop loop;
+    private final Set<BufferedClientSocket> unserved = new LinkedHashSet<>();
     /** These go last, or one busy client would take the whole budget each time. */
-    private final Set<ClientPeer> served = new LinkedHashSet<>();
+    private final Set<BufferedClientSocket> served = new LinkedHashSet<>();
 
     private boolean isPollScheduled;
 
-    OutboundBackpressure(OutboundBudget budget, BrokerLoop loop) {
+    OutboundBackpressure(OutboundBudget budget, BrokerEventLoop loop) {
         this.budget = budget;
         this.loop = loop;
     }
@@ -34,7 +34,7 @@ final class OutboundBackpressure {
      *
      * @param wasServed whether something was written to the peer in this duty cycle
      */
-    boolean admits(ClientPeer peer, boolean wasServed) {
+    boolean admits(BufferedClientSocket peer, boolean wasServed) {
         if (budget.isExhausted()) {
             (wasServed ? served : unserved).add(peer);
             return false;
@@ -59,10 +59,10 @@ final class OutboundBackpressure {
 
     private void resume() {
         unserved.removeAll(served);
-        List<ClientPeer> paused = new ArrayList<>(unserved);
+        List<BufferedClientSocket> paused = new ArrayList<>(unserved);
         paused.addAll(served);
         unserved.clear();
         served.clear();
-        paused.forEach(ClientPeer::resume);
+        paused.forEach(BufferedClientSocket::resume);
     }
 }

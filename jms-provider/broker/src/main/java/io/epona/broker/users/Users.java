@@ -20,11 +20,11 @@ public final class Users {
     private final boolean isConfigured;
     private final boolean isAnonymousAllowed;
     /** Null if there is no permissions file. */
-    private final Rights rights;
+    private final PermissionRules rights;
 
     private final ScramDecoys decoys;
 
-    private Users(Map<String, User> byName, boolean isConfigured, boolean isAnonymousAllowed, Rights rights) {
+    private Users(Map<String, User> byName, boolean isConfigured, boolean isAnonymousAllowed, PermissionRules rights) {
         this.byName = byName;
         this.rights = rights;
         this.isConfigured = isConfigured;
@@ -51,7 +51,7 @@ public final class Users {
      * @param rights null for no rules: then every client may use every destination, and the role {@link User#ADMIN}
      *     administers
      */
-    public static Users of(Collection<User> users, boolean isAnonymousAllowed, Rights rights) {
+    public static Users of(Collection<User> users, boolean isAnonymousAllowed, PermissionRules rights) {
         return new Users(
                 users.stream().collect(Collectors.toUnmodifiableMap(User::name, Function.identity())),
                 true,
@@ -79,7 +79,7 @@ public final class Users {
     }
 
     /** Returns the rules in evaluation order. */
-    List<Rule> rules() {
+    List<PermissionRule> rules() {
         return rights == null ? List.of() : rights.rules();
     }
 
@@ -104,7 +104,7 @@ public final class Users {
      */
     public boolean isMonitor(User user) {
         return user != null && user.has(User.MONITOR)
-                || decide(user, Right.ADMINISTER, Scope.BROKER).isAllowed();
+                || decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
     }
 
     /**
@@ -112,17 +112,17 @@ public final class Users {
      *
      * @param user null for an anonymous client
      */
-    public Decision decide(User user, Right right, Scope scope) {
+    public AuthorizationDecision decide(User user, Permission right, PermissionScope scope) {
         if (!isConfigured) {
-            return new Decision(true, 0, "users=none");
+            return new AuthorizationDecision(true, 0, "users=none");
         } else if (user != null && user.has(User.ADMIN)) {
-            return new Decision(true, 0, "role=" + User.ADMIN);
-        } else if (scope.isTemporary() && right != Right.ADMINISTER) {
-            return new Decision(true, 0, "destination is temporary");
+            return new AuthorizationDecision(true, 0, "role=" + User.ADMIN);
+        } else if (scope.isTemporary() && right != Permission.ADMINISTER) {
+            return new AuthorizationDecision(true, 0, "destination is temporary");
         } else if (rights != null) {
             return rights.decide(user == null ? Set.of() : user.roles(), right, scope);
         }
-        boolean needsRole = right == Right.CREATE || right == Right.ADMINISTER;
-        return new Decision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
+        boolean needsRole = right == Permission.CREATE || right == Permission.ADMINISTER;
+        return new AuthorizationDecision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
     }
 }

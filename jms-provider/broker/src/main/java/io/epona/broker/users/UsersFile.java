@@ -1,8 +1,8 @@
 package io.epona.broker.users;
 
-import io.epona.journal.disk.DirectoryEntries;
+import io.epona.journal.disk.DurableFileOperations;
 import io.epona.protocol.scram.ScramVerifier;
-import io.epona.protocol.text.TextLines;
+import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ public final class UsersFile {
     public static List<User> read(Path file) throws IOException {
         Map<String, User> users = new LinkedHashMap<>();
         int number = 0;
-        for (String line : TextLines.all(file)) {
+        for (String line : TextLineReader.all(file)) {
             number++;
             if (line.isBlank() || line.stripLeading().startsWith("#")) {
                 continue;
@@ -102,7 +102,7 @@ public final class UsersFile {
             Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
         Files.write(draft, lines, StandardCharsets.UTF_8);
-        new DirectoryEntries().replace(draft, target);
+        new DurableFileOperations().replace(draft, target);
     }
 
     /** Whether the file is world-readable; false if the file system has no POSIX permissions. */

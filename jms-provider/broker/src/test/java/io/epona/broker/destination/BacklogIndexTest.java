@@ -3,18 +3,18 @@ package io.epona.broker.destination;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.Deadlines;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryTraits;
-import io.epona.broker.queue.EntryVisitor;
+import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.queue.Rescheduling;
+import io.epona.broker.queue.QueueEntryScheduler;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.OwnMessage;
+import io.epona.broker.store.BrokerMessageEncoder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,12 +59,12 @@ class BacklogIndexTest {
         }
     }
 
-    private static final class Run implements BacklogIndex.Source {
+    private static final class Run implements BacklogIndex.BacklogMessageSource {
         private final Random random;
-        private final Policies policies = new Policies(DestinationSettings.DEFAULT);
-        private final Targets targets = new Targets(policies, () -> 0);
-        private final Backlogs backlogs = targets.backlogs();
-        private final OwnMessage encoder = new OwnMessage();
+        private final DestinationPolicies policies = new DestinationPolicies(DestinationSettings.DEFAULT);
+        private final SendTargetRegistry targets = new SendTargetRegistry(policies, () -> 0);
+        private final BacklogIndexRegistry backlogs = targets.backlogs();
+        private final BrokerMessageEncoder encoder = new BrokerMessageEncoder();
         private final List<Entry> entries = new ArrayList<>();
         private final Map<Long, Entry> byNumber = new HashMap<>();
         private final MessageQueue queue;
@@ -72,10 +72,10 @@ class BacklogIndexTest {
 
         Run(long seed) {
             random = new Random(seed);
-            Destinations destinations = new Destinations(null, each -> {}, new Deadlines(), policies, targets, true);
+            DestinationRegistry destinations = new DestinationRegistry(null, each -> {}, new ChunkDeadlineHeap(), policies, targets, true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
-            destinations.restoreTopic(1, "t.*", 0).add(queue, Admission.ALL);
+            destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
             changeLimit("t.keyed");
             changeLimit("t.limited");
         }
@@ -117,7 +117,7 @@ class BacklogIndexTest {
             entries.add(entry);
             byNumber.put(entry.number, entry);
             long dueMs = entry.state == State.NOT_DUE ? LATER_MS : 0;
-            queue.add(entry.number, -1, entry.length, entry.priority, 0, dueMs, EntryTraits.of(1, false, 0));
+            queue.add(entry.number, -1, entry.length, entry.priority, 0, dueMs, QueueEntryAttributes.of(1, false, 0));
             if (dueMs == 0) {
                 arrive(entry, entry.number);
             }
@@ -147,18 +147,18 @@ class BacklogIndexTest {
                 apply(entry, (chunk, index) -> queue.delay(chunk, index, LATER_MS));
             } else if (former == State.IN_FLIGHT) {
                 entry.state = State.READY;
-                apply(entry, queue::putBack);
+                apply(entry, queue::requeue);
             } else {
                 entry.state = State.READY;
-                apply(entry, (chunk, index) -> Rescheduling.moveTo(queue, chunk, index, 0));
+                apply(entry, (chunk, index) -> QueueEntryScheduler.moveTo(queue, chunk, index, 0));
                 if (former == State.NOT_DUE) {
                     arrive(entry, ++lastNumber);
                 }
             }
         }
 
-        private void apply(Entry entry, EntryVisitor change) {
-            queue.show(entry.number, entry.priority, change);
+        private void apply(Entry entry, QueueEntryVisitor change) {
+            queue.visit(entry.number, entry.priority, change);
         }
 
         private void catchUp() {
@@ -174,7 +174,7 @@ class BacklogIndexTest {
                 }
             }
             while (!backlogs.toTrim().isEmpty()) {
-                Backlog backlog = backlogs.toTrim().remove();
+                DestinationBacklog backlog = backlogs.toTrim().remove();
                 if (backlog.owner().isCurrent()) {
                     backlog.compact();
                     backlog.endTrim();
@@ -188,7 +188,7 @@ class BacklogIndexTest {
             List<Entry> ready =
                     own.stream().filter(entry -> entry.state == State.READY).toList();
             BacklogIndex index = BacklogIndex.of(queue);
-            Backlog backlog = index.backlog(topic);
+            DestinationBacklog backlog = index.backlog(topic);
             boolean hasOldest = backlog != null && backlog.findOldest();
 
             assertEquals(own.size(), index.messageCount(topic));
@@ -203,10 +203,10 @@ class BacklogIndexTest {
         }
 
         @Override
-        public EncodedMessage read(EntryChunk chunk, int index) {
+        public EncodedMessage read(QueueEntryChunk chunk, int index) {
             Entry entry = byNumber.get(chunk.number(index));
             StoredMessage message =
-                    encoder.encode(new OwnMessage.Fields(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
+                    encoder.encode(new BrokerMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
             return EncodedMessage.of(message.buffer(), message.offset(), message.length());
         }
 

@@ -3,11 +3,11 @@ package io.epona.broker.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.queue.ScanBudget;
-import io.epona.broker.selector.Selector;
+import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.selector.SelectorSyntaxException;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityLevel;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A log of real segments with their indexes. The loop is the test's own thread, and waits for no time. */
 @Tag("slow")
-class IndexedLogTest implements BrokerLoop, DurabilityListener {
+class IndexedLogTest implements BrokerEventLoop, DurabilityListener {
     private static final int SEGMENT_LENGTH = 64 * 1024;
     private static final int COUNT = 3_000;
     private static final int RARE = 1_000;
@@ -206,15 +206,15 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     private List<Long> positions(String selector) {
         try {
             return positions(
-                    log.walk(journal.oldestPosition(), journal.appendPosition(), log.sought(Selector.parse(selector))));
+                    log.walk(journal.oldestPosition(), journal.appendPosition(), log.queryFor(MessageSelector.parse(selector))));
         } catch (SelectorSyntaxException e) {
             throw new AssertionError(selector, e);
         }
     }
 
-    private static List<Long> positions(LogWalk walk) {
+    private static List<Long> positions(IndexedLogScan walk) {
         List<Long> positions = new ArrayList<>();
-        ReadBudget budget = new ReadBudget();
+        LogReadBudget budget = new LogReadBudget();
         RecordView record = new RecordView();
         while (!walk.isAtEnd()) {
             budget.refill(1);
@@ -230,7 +230,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
         append();
         long second = positions("order = 0").get(1);
         awaitIndexes();
-        LogWalk walk = log.walk(journal.oldestPosition(), second, Sought.messageId("ID:none"));
+        IndexedLogScan walk = log.walk(journal.oldestPosition(), second, IndexQuery.messageId("ID:none"));
 
         positions(walk);
 
@@ -267,17 +267,17 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     }
 
     /** The numbers of the messages in the log that pass the prefilter. */
-    private List<Integer> sifted(Sieve sieve) {
+    private List<Integer> sifted(IndexPrefilter sieve) {
         List<Long> all = positions(log.walk(journal.oldestPosition(), journal.appendPosition(), null));
         return IntStream.range(0, all.size())
-                .filter(i -> sieve.lets(all.get(i), 100, new ScanBudget()))
+                .filter(i -> sieve.mayMatch(all.get(i), 100, new ScanBudget()))
                 .mapToObj(i -> i + 1)
                 .toList();
     }
 
     @Test
     void shouldUseIndexesNewerThanThePrefilter() throws Exception {
-        Sieve sieve = log.sieve(Selector.parse("order = 1234"));
+        IndexPrefilter sieve = log.prefilterFor(MessageSelector.parse("order = 1234"));
         append();
         awaitIndexes();
         assertEquals(COUNT, sifted(sieve).size());
@@ -292,7 +292,7 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
     void shouldPassRecordsAppendedAfterThePrefilterQuery() throws Exception {
         append();
         awaitIndexes();
-        Sieve sieve = log.sieve(Selector.parse("customer = 0"));
+        IndexPrefilter sieve = log.prefilterFor(MessageSelector.parse("customer = 0"));
         sifted(sieve);
         long end = journal.appendPosition();
 
@@ -300,9 +300,9 @@ class IndexedLogTest implements BrokerLoop, DurabilityListener {
 
         for (long position :
                 positions(log.walk(end, journal.appendPosition(), null)).subList(0, RARE - 1)) {
-            assertTrue(sieve.lets(position, 100, new ScanBudget()), "position=" + position);
+            assertTrue(sieve.mayMatch(position, 100, new ScanBudget()), "position=" + position);
         }
-        assertTrue(sieve.lets(-1, 100, new ScanBudget()), "a message in memory");
+        assertTrue(sieve.mayMatch(-1, 100, new ScanBudget()), "a message in memory");
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.RecordView;
 import io.epona.journal.SimulatedJournal;
@@ -14,7 +14,7 @@ import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class LogPinsTest implements BrokerLoop {
+class LogPinsTest implements BrokerEventLoop {
     private static final long NONE = Long.MAX_VALUE;
 
     private final Queue<Runnable> timers = new ArrayDeque<>();
@@ -71,8 +71,8 @@ class LogPinsTest implements BrokerLoop {
             journal.claim(1, 0, journal.segmentLength());
             journal.commit(true);
         }
-        LogWalk walk = pin.walk(start, journal.appendPosition(), null);
-        ReadBudget budget = new ReadBudget();
+        IndexedLogScan walk = pin.walk(start, journal.appendPosition(), null);
+        LogReadBudget budget = new LogReadBudget();
         budget.refill(1);
 
         journal.dropBefore(journal.oldestEndPosition());

@@ -15,7 +15,7 @@ class ConsumerPriorityTest {
         private final List<Long> delivered = new ArrayList<>();
         private final QueueConsumer consumer;
 
-        Reader(int priority, int credit, EntryFilter filter) {
+        Reader(int priority, int credit, QueueEntryFilter filter) {
             consumer = new QueueConsumer(queue, this, filter);
             queue.attach(consumer);
             consumer.setPriority(priority);
@@ -29,7 +29,7 @@ class ConsumerPriorityTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             delivered.add(chunk.number(index));
         }
     }
@@ -37,9 +37,9 @@ class ConsumerPriorityTest {
     private void add(int count) {
         for (int i = 0; i < count; i++) {
             lastNumber++;
-            queue.add(lastNumber, lastNumber * 8, 100, 4, 0, 0, EntryTraits.of(1, false, 0));
+            queue.add(lastNumber, lastNumber * 8, 100, 4, 0, 0, QueueEntryAttributes.of(1, false, 0));
         }
-        Turn turn = new Turn();
+        DispatchTurn turn = new DispatchTurn();
         while (queue.dispatch(turn.begin(Long.MAX_VALUE, 0, 256, 1, queue::remove)) == DispatchResult.LIMIT) {
             // Dispatch until idle.
         }
@@ -92,7 +92,7 @@ class ConsumerPriorityTest {
         assertEquals(List.of(), third.delivered, "two messages are in flight yet");
 
         first.consumer.takeInFlight(1, 1, queue::remove);
-        first.consumer.takeInFlight(2, 2, queue::putBack);
+        first.consumer.takeInFlight(2, 2, queue::requeue);
         add(0);
         assertEquals(List.of(2L, 3L, 4L), third.delivered);
 

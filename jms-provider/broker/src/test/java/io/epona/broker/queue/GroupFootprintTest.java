@@ -26,7 +26,7 @@ class GroupFootprintTest {
             Map.of(long.class, 8, int.class, 4, short.class, 2, byte.class, 1, boolean.class, 1);
 
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
-    private final Turn turn = new Turn();
+    private final DispatchTurn turn = new DispatchTurn();
     private final Random random = new Random(1);
     private long lastNumber;
 
@@ -42,7 +42,7 @@ class GroupFootprintTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             // The message stays in flight.
         }
     });
@@ -50,8 +50,8 @@ class GroupFootprintTest {
     private void handOut(int count) {
         for (int i = 0; i < count; i++) {
             lastNumber++;
-            queue.add(lastNumber, lastNumber * 8, 1, 4, 0, 0, EntryTraits.of(1, false, 0));
-            queue.setLastGroup(4, EntryGroup.of(random.nextLong(), false));
+            queue.add(lastNumber, lastNumber * 8, 1, 4, 0, 0, QueueEntryAttributes.of(1, false, 0));
+            queue.setLastGroup(4, MessageGroupKey.of(random.nextLong(), false));
             queue.dispatch(turn.begin(Long.MAX_VALUE, 0, 256, 1, queue::remove));
         }
     }
@@ -85,7 +85,7 @@ class GroupFootprintTest {
             } else if (next.getClass().isArray()) {
                 Class<?> type = next.getClass().getComponentType();
                 sum += (long) BYTES.getOrDefault(type, REFERENCE_BYTES) * Array.getLength(next);
-                if (next instanceof Lane[] lanes) {
+                if (next instanceof PriorityLane[] lanes) {
                     Arrays.stream(lanes).filter(Objects::nonNull).forEach(open::add);
                 }
             } else if (next instanceof Collection<?> collection) {

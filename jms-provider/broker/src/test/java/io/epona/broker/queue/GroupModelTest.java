@@ -31,15 +31,15 @@ class GroupModelTest {
     }
 
     /** A message's state: READY, DELAYED after a requeue, or LOCKED by a reader (null for a branch). */
-    private record Place(int group, int priority, EntryState state, Object holder) {
-        Place now(EntryState next, Object newHolder) {
+    private record Place(int group, int priority, QueueEntryState state, Object holder) {
+        Place now(QueueEntryState next, Object newHolder) {
             return new Place(group, priority, next, newHolder);
         }
     }
 
     private static final class Run {
         private final Random random;
-        private final Deadlines deadlines = new Deadlines();
+        private final ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
         private final MessageQueue queue =
                 new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
         private final TreeMap<Long, Place> places = new TreeMap<>();
@@ -64,7 +64,7 @@ class GroupModelTest {
             void open() {
                 queue.attach(consumer);
                 consumer.activate();
-                consumer.treatGroups(random.nextInt(6) == 0, random.nextBoolean());
+                consumer.configureGroups(random.nextInt(6) == 0, random.nextBoolean());
             }
 
             @Override
@@ -73,22 +73,22 @@ class GroupModelTest {
             }
 
             @Override
-            public void deliver(long deliveryId, EntryChunk chunk, int index) {
+            public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
                 long number = chunk.number(index);
                 Place place = places.get(number);
-                assertEquals(EntryState.READY, place.state(), "number=" + number);
+                assertEquals(QueueEntryState.READY, place.state(), "number=" + number);
                 if (place.group() != 0) {
                     check(number, place);
                 }
                 held.put(deliveryId, number);
-                places.put(number, place.now(EntryState.LOCKED, this));
+                places.put(number, place.now(QueueEntryState.LOCKED, this));
             }
 
             private void check(long number, Place place) {
                 places.forEach((other, at) -> {
                     boolean isFree = at.group() != place.group()
-                            || at.state() == EntryState.LOCKED && at.holder() == this
-                            || at.state() == EntryState.READY
+                            || at.state() == QueueEntryState.LOCKED && at.holder() == this
+                            || at.state() == QueueEntryState.READY
                                     && (isSelective || other >= number || at.priority() != place.priority());
                     if (!isFree) {
                         throw new AssertionError("number=" + number + " " + place + " before=" + other + " " + at);
@@ -103,7 +103,7 @@ class GroupModelTest {
                     consumer.takeInFlight(id, id, (chunk, index) -> {
                         if (outcome == 0) {
                             chunk.holdGroup(index);
-                            places.put(number, places.get(number).now(EntryState.LOCKED, null));
+                            places.put(number, places.get(number).now(QueueEntryState.LOCKED, null));
                             branch.add(() -> end(chunk, index, random.nextBoolean()));
                         } else {
                             end(chunk, index, true);
@@ -119,18 +119,18 @@ class GroupModelTest {
         }
 
         /** Consumes an in-flight message, or requeues it with or without a delay. */
-        private void end(EntryChunk chunk, int index, boolean isConsumed) {
+        private void end(QueueEntryChunk chunk, int index, boolean isConsumed) {
             long number = chunk.number(index);
             if (isConsumed) {
                 places.remove(number);
                 queue.remove(chunk, index);
             } else if (random.nextInt(3) == 0) {
                 chunk.countDelivery(index);
-                places.put(number, places.get(number).now(EntryState.DELAYED, null));
+                places.put(number, places.get(number).now(QueueEntryState.DELAYED, null));
                 queue.delay(chunk, index, nowMs + 1 + random.nextInt(50));
             } else {
-                places.put(number, places.get(number).now(EntryState.READY, null));
-                queue.putBack(chunk, index);
+                places.put(number, places.get(number).now(QueueEntryState.READY, null));
+                queue.requeue(chunk, index);
             }
         }
 
@@ -138,26 +138,26 @@ class GroupModelTest {
             int priority = random.nextInt(5) == 0 ? 9 : 4;
             int group = random.nextInt(groupCount + 1);
             lastNumber += 1 + random.nextInt(2);
-            places.put(lastNumber, new Place(group, priority, EntryState.READY, null));
-            queue.add(lastNumber, lastNumber * 8, 100, priority, 0, 0, EntryTraits.of(1, false, 0));
+            places.put(lastNumber, new Place(group, priority, QueueEntryState.READY, null));
+            queue.add(lastNumber, lastNumber * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
             if (group != 0) {
-                queue.setLastGroup(priority, EntryGroup.of((long) group << 40, random.nextInt(10) == 0));
+                queue.setLastGroup(priority, MessageGroupKey.of((long) group << 40, random.nextInt(10) == 0));
             }
         }
 
         private void dispatch() {
-            EntryVisitor nothingExpires = (chunk, index) -> {
+            QueueEntryVisitor nothingExpires = (chunk, index) -> {
                 throw new AssertionError("expired: number=" + chunk.number(index));
             };
-            for (EntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
+            for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
                 for (int i = 0; i < chunk.size(); i++) {
-                    if (chunk.state(i) == EntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
-                        places.computeIfPresent(chunk.number(i), (n, place) -> place.now(EntryState.READY, null));
+                    if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
+                        places.computeIfPresent(chunk.number(i), (n, place) -> place.now(QueueEntryState.READY, null));
                     }
                 }
-                Rescheduling.onDeadline(queue, chunk, nowMs, nothingExpires);
+                QueueEntryScheduler.onDeadline(queue, chunk, nowMs, nothingExpires);
             }
-            Turn turn = new Turn();
+            DispatchTurn turn = new DispatchTurn();
             int left = 10_000;
             while (queue.dispatch(turn.begin(Long.MAX_VALUE, nowMs, 50, 1, nothingExpires)) == DispatchResult.LIMIT) {
                 if (--left == 0) {
@@ -186,7 +186,7 @@ class GroupModelTest {
             } else if (action < 85) {
                 reader.putBack();
             } else if (action < 87) {
-                reader.consumer.starve();
+                reader.consumer.onStarved();
             } else if (action < 90) {
                 branch.forEach(Runnable::run);
                 branch.clear();
@@ -203,9 +203,9 @@ class GroupModelTest {
         /** As an administrator or expiry would. */
         private void removeAnyReady() {
             Map.Entry<Long, Place> any = places.ceilingEntry((long) (random.nextDouble() * lastNumber));
-            if (any != null && any.getValue().state() == EntryState.READY) {
+            if (any != null && any.getValue().state() == QueueEntryState.READY) {
                 places.remove(any.getKey());
-                queue.show(any.getKey(), any.getValue().priority(), queue::remove);
+                queue.visit(any.getKey(), any.getValue().priority(), queue::remove);
             }
         }
 

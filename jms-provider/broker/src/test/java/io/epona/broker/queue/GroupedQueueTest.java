@@ -15,7 +15,7 @@ class GroupedQueueTest {
     private static final int PRIORITY = 4;
     private static final boolean LAST = true;
 
-    private final Deadlines deadlines = new Deadlines();
+    private final ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
     private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
     private long lastNumber;
 
@@ -30,7 +30,7 @@ class GroupedQueueTest {
             this(credit, new Object(), null);
         }
 
-        Reader(int credit, Object session, EntryFilter filter) {
+        Reader(int credit, Object session, QueueEntryFilter filter) {
             this.session = session;
             consumer = new QueueConsumer(queue, this, filter);
             queue.attach(consumer);
@@ -49,9 +49,9 @@ class GroupedQueueTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             held.put(deliveryId, chunk.number(index));
-            if (EntryGroup.isFirst(chunk.group(index))) {
+            if (MessageGroupKey.isFirst(chunk.group(index))) {
                 firsts.add(chunk.number(index));
             }
         }
@@ -75,7 +75,7 @@ class GroupedQueueTest {
                     chunk.countDelivery(index);
                     queue.delay(chunk, index, dueMs);
                 } else {
-                    queue.putBack(chunk, index);
+                    queue.requeue(chunk, index);
                 }
                 isFirst[0] = false;
             });
@@ -91,17 +91,17 @@ class GroupedQueueTest {
 
     private void add(int group, boolean isClosing) {
         lastNumber++;
-        queue.add(lastNumber, lastNumber * 8, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
+        queue.add(lastNumber, lastNumber * 8, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
         if (group != 0) {
-            queue.setLastGroup(PRIORITY, EntryGroup.of((long) group << 40, isClosing));
+            queue.setLastGroup(PRIORITY, MessageGroupKey.of((long) group << 40, isClosing));
         }
     }
 
     private void dispatch(long nowMs) {
-        for (EntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            Rescheduling.onDeadline(queue, chunk, nowMs, queue::remove);
+        for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
+            QueueEntryScheduler.onDeadline(queue, chunk, nowMs, queue::remove);
         }
-        Turn turn = new Turn();
+        DispatchTurn turn = new DispatchTurn();
         int left = 100_000;
         while (queue.dispatch(turn.begin(ALL_DURABLE, nowMs, 256, 1, queue::remove)) == DispatchResult.LIMIT) {
             assertTrue(--left > 0, "dispatching does not end");
@@ -157,8 +157,8 @@ class GroupedQueueTest {
 
     @Test
     void shouldNotWaitForAMessageThatExpiresBeforeItsNextDelivery() {
-        queue.add(++lastNumber, 8, 100, PRIORITY, 40, 0, EntryTraits.of(1, false, 0));
-        queue.setLastGroup(PRIORITY, EntryGroup.of(1L << 40, false));
+        queue.add(++lastNumber, 8, 100, PRIORITY, 40, 0, QueueEntryAttributes.of(1, false, 0));
+        queue.setLastGroup(PRIORITY, MessageGroupKey.of(1L << 40, false));
         add(1);
         Reader reader = new Reader(1);
         dispatch(0);
@@ -173,7 +173,7 @@ class GroupedQueueTest {
     @Test
     void shouldRebalanceBusyGroupsOnceSettledAfterAConsumerJoins() {
         Reader first = new Reader(10);
-        first.consumer.treatGroups(false, true);
+        first.consumer.configureGroups(false, true);
         add(1, 2);
         dispatch(0);
         Reader second = new Reader(10);
@@ -192,7 +192,7 @@ class GroupedQueueTest {
     @Test
     void shouldNotWithholdMessagesThatATransactionNeedsToFinish() {
         Reader first = new Reader(2);
-        first.consumer.treatGroups(false, true);
+        first.consumer.configureGroups(false, true);
         add(1, 1, 1);
         dispatch(0);
         new Reader(10);
@@ -200,7 +200,7 @@ class GroupedQueueTest {
         dispatch(0);
         assertEquals(List.of(1L, 2L), first.numbers());
 
-        first.consumer.starve();
+        first.consumer.onStarved();
         dispatch(0);
 
         assertEquals(List.of(1L, 2L, 3L), first.numbers());
@@ -231,7 +231,7 @@ class GroupedQueueTest {
         List<Runnable> branch = new ArrayList<>();
         reader.consumer.takeInFlight(1, 1, (chunk, index) -> {
             chunk.holdGroup(index);
-            branch.add(() -> queue.putBack(chunk, index));
+            branch.add(() -> queue.requeue(chunk, index));
         });
         reader.held.clear();
         reader.consumer.addCredit(10, 1 << 20);
@@ -265,7 +265,7 @@ class GroupedQueueTest {
     @Test
     void shouldGiveAConnectionConsumerOneMessageOfAGroupAtATime() {
         Reader reader = new Reader(10);
-        reader.consumer.treatGroups(true, true);
+        reader.consumer.configureGroups(true, true);
         add(1, 1, 2);
 
         dispatch(0);

@@ -24,7 +24,7 @@ class MessageQueueTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             delivered.add(chunk.number(index));
         }
     }
@@ -38,12 +38,12 @@ class MessageQueueTest {
     }
 
     private void add(long number, int priority) {
-        queue.add(number, number * 8, 100, priority, 0, 0, EntryTraits.of(1, false, 0));
+        queue.add(number, number * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
     }
 
     private DispatchResult dispatch(long durablePosition) {
         return queue.dispatch(
-                new Turn().begin(durablePosition, 0, 1_000_000, 1, (chunk, index) -> queue.remove(chunk, index)));
+                new DispatchTurn().begin(durablePosition, 0, 1_000_000, 1, (chunk, index) -> queue.remove(chunk, index)));
     }
 
     @Test
@@ -132,7 +132,7 @@ class MessageQueueTest {
 
         idle.detach(consumer);
         scheduled.clear();
-        idle.add(1, 8, 100, 4, 0, 0, EntryTraits.of(1, false, 0));
+        idle.add(1, 8, 100, 4, 0, 0, QueueEntryAttributes.of(1, false, 0));
 
         assertFalse(consumer.isInLine());
         assertEquals(List.of(), scheduled);
@@ -150,7 +150,7 @@ class MessageQueueTest {
         add(3, 9);
         QueueConsumer second = consumer(10);
         dispatch(ALL_DURABLE);
-        second.takeInFlight(1, 1, queue::putBack);
+        second.takeInFlight(1, 1, queue::requeue);
         dispatch(ALL_DURABLE);
 
         assertEquals(List.of(1L, 3L, 2L, 3L), delivered);
@@ -168,7 +168,7 @@ class MessageQueueTest {
             }
         }
 
-        consumer.takeInFlight(70, 70, queue::putBack);
+        consumer.takeInFlight(70, 70, queue::requeue);
         add(301, 4);
         dispatch(ALL_DURABLE);
 
@@ -187,7 +187,7 @@ class MessageQueueTest {
             }
 
             @Override
-            public void deliver(long deliveryId, EntryChunk chunk, int index) {
+            public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
                 other.add(chunk.number(index));
             }
         });
@@ -212,8 +212,8 @@ class MessageQueueTest {
         }
         QueueConsumer consumer = consumer(4);
         dispatch(ALL_DURABLE);
-        consumer.takeInFlight(3, 4, (chunk, index) -> queue.putBack(chunk, index));
-        consumer.takeInFlight(1, 2, (chunk, index) -> queue.putBack(chunk, index));
+        consumer.takeInFlight(3, 4, (chunk, index) -> queue.requeue(chunk, index));
+        consumer.takeInFlight(1, 2, (chunk, index) -> queue.requeue(chunk, index));
         delivered.clear();
 
         consumer.addCredit(10, 1000);
@@ -229,8 +229,8 @@ class MessageQueueTest {
         }
         QueueConsumer holder = new QueueConsumer(queue, new Recorder());
         queue.attach(holder);
-        assertEquals(HeldState.LOCKED, HeldMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
-        holder.takeInFlight(1, 1, (chunk, index) -> queue.putBack(chunk, index));
+        assertEquals(MessageClaimResult.LOCKED, HeldMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
+        holder.takeInFlight(1, 1, (chunk, index) -> queue.requeue(chunk, index));
 
         consumer(10);
         dispatch(ALL_DURABLE);
@@ -261,8 +261,8 @@ class MessageQueueTest {
         dispatch(ALL_DURABLE);
         QueueConsumer other = new QueueConsumer(queue, new Recorder());
 
-        assertEquals(HeldState.TAKEN, HeldMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
-        assertEquals(HeldState.GONE, HeldMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
+        assertEquals(MessageClaimResult.TAKEN, HeldMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
+        assertEquals(MessageClaimResult.GONE, HeldMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
     }
 
     @Test
@@ -314,7 +314,7 @@ class MessageQueueTest {
                 inFlight.subMap(from, true, to, true).clear();
                 consumer.takeInFlight(from, to, (chunk, index) -> {
                     if (isReturned) {
-                        queue.putBack(chunk, index);
+                        queue.requeue(chunk, index);
                     } else {
                         queue.remove(chunk, index);
                     }

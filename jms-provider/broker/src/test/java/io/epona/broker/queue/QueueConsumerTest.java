@@ -16,19 +16,19 @@ class QueueConsumerTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             // The test does not need the delivery.
         }
     });
 
     private void add(int from, int to) {
         for (int number = from; number <= to; number++) {
-            queue.add(number, number * 8L, 100, 4, 0, 0, EntryTraits.of(1, false, 0));
+            queue.add(number, number * 8L, 100, 4, 0, 0, QueueEntryAttributes.of(1, false, 0));
         }
     }
 
     private void dispatch(long nowMs) {
-        queue.dispatch(new Turn().begin(Long.MAX_VALUE, nowMs, 1_000, 1, (chunk, index) -> {}));
+        queue.dispatch(new DispatchTurn().begin(Long.MAX_VALUE, nowMs, 1_000, 1, (chunk, index) -> {}));
     }
 
     @Test

@@ -17,7 +17,7 @@ class RestoredQueueTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
 
     private void restore(long number, long position) {
-        queue.recovery().restore(number, position, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
+        queue.recovery().restore(number, position, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
     }
 
     private Map<Long, Long> positions() {
@@ -35,14 +35,14 @@ class RestoredQueueTest {
             }
 
             @Override
-            public void deliver(long deliveryId, EntryChunk chunk, int index) {
+            public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
                 delivered.add(chunk.number(index));
             }
         });
         queue.attach(consumer);
         consumer.activate();
         consumer.addCredit(100_000, 1 << 30);
-        queue.dispatch(new Turn().begin(Long.MAX_VALUE, 0, 100_000, 1, (chunk, index) -> {}));
+        queue.dispatch(new DispatchTurn().begin(Long.MAX_VALUE, 0, 100_000, 1, (chunk, index) -> {}));
         return delivered;
     }
 
@@ -65,13 +65,13 @@ class RestoredQueueTest {
 
     @Test
     void shouldKeepTheDeliveryCountOfARewrittenMessage() {
-        queue.recovery().restore(1, 8, 100, PRIORITY, 0, 0, EntryTraits.of(1, false, 3));
-        queue.recovery().restore(1, 16, 100, PRIORITY, 0, 0, EntryTraits.of(2, false, 0));
+        queue.recovery().restore(1, 8, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 3));
+        queue.recovery().restore(1, 16, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(2, false, 0));
 
-        queue.show(1, PRIORITY, (chunk, index) -> {
+        queue.visit(1, PRIORITY, (chunk, index) -> {
             assertEquals(3, chunk.deliveryCount(index));
             assertEquals(16, chunk.position(index));
-            assertEquals(2, EntryTraits.shares(chunk.traits(index)));
+            assertEquals(2, QueueEntryAttributes.shares(chunk.traits(index)));
         });
     }
 
@@ -113,7 +113,7 @@ class RestoredQueueTest {
         List<Long> seen = new ArrayList<>();
 
         long last = 0;
-        for (EntryChunk chunk = queue.chunkAfter(PRIORITY, last);
+        for (QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, last);
                 chunk != null;
                 chunk = queue.chunkAfter(PRIORITY, last)) {
             for (int i = 0; i < chunk.size(); i++) {

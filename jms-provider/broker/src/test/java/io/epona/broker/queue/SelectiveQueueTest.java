@@ -25,7 +25,7 @@ class SelectiveQueueTest {
         private int evaluations;
 
         Reader(LongPredicate wanted, long credit) {
-            EntryFilter filter = wanted == null
+            QueueEntryFilter filter = wanted == null
                     ? null
                     : (chunk, index) -> {
                         evaluations++;
@@ -43,12 +43,12 @@ class SelectiveQueueTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             delivered.add(chunk.number(index));
         }
 
         void putBack(long from, long to) {
-            consumer.takeInFlight(from, to, (chunk, index) -> queue.putBack(chunk, index));
+            consumer.takeInFlight(from, to, (chunk, index) -> queue.requeue(chunk, index));
         }
 
         void acknowledge(long from, long to) {
@@ -58,12 +58,12 @@ class SelectiveQueueTest {
 
     private void add(long from, long to, int priority) {
         for (long number = from; number <= to; number++) {
-            queue.add(number, number * 8, LENGTH, priority, 0, 0, EntryTraits.of(1, false, 0));
+            queue.add(number, number * 8, LENGTH, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
         }
     }
 
     private DispatchResult turn(long durablePosition) {
-        return queue.dispatch(new Turn().begin(durablePosition, 0, 256, 1, queue::remove));
+        return queue.dispatch(new DispatchTurn().begin(durablePosition, 0, 256, 1, queue::remove));
     }
 
     /** Dispatches until idle and returns the number of turns. */
@@ -168,7 +168,7 @@ class SelectiveQueueTest {
     @Test
     void shouldChargeLongMessagesMore() {
         for (long number = 1; number <= 100; number++) {
-            queue.add(number, number * 8, 16 << 20, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
+            queue.add(number, number * 8, 16 << 20, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
         }
         Reader never = new Reader(number -> false, 1);
 
@@ -182,9 +182,9 @@ class SelectiveQueueTest {
         add(1, 5_000, PRIORITY);
         int[] evaluations = new int[1];
         Reader reader = new Reader(null, 0);
-        QueueConsumer costly = new QueueConsumer(queue, reader, new EntryFilter() {
+        QueueConsumer costly = new QueueConsumer(queue, reader, new QueueEntryFilter() {
             @Override
-            public boolean matches(EntryChunk chunk, int index) {
+            public boolean matches(QueueEntryChunk chunk, int index) {
                 evaluations[0]++;
                 return false;
             }
@@ -202,7 +202,7 @@ class SelectiveQueueTest {
 
         queue.detach(costly);
         Reader cheap = new Reader(number -> false, 1);
-        queue.dispatch(new Turn().begin(ALL_DURABLE, 0, 256, 1_000, queue::remove));
+        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 0, 256, 1_000, queue::remove));
         assertTrue(cheap.evaluations > 20 && cheap.evaluations < 40, "evaluations=" + cheap.evaluations);
     }
 
@@ -266,11 +266,11 @@ class SelectiveQueueTest {
 
     @Test
     void shouldDropExpiredMessagesWhileScanning() {
-        queue.add(1, 8, LENGTH, PRIORITY, 1_000, 0, EntryTraits.of(1, false, 0));
-        queue.add(2, 16, LENGTH, PRIORITY, 0, 0, EntryTraits.of(1, false, 0));
+        queue.add(1, 8, LENGTH, PRIORITY, 1_000, 0, QueueEntryAttributes.of(1, false, 0));
+        queue.add(2, 16, LENGTH, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
         Reader all = new Reader(number -> true, 10);
 
-        queue.dispatch(new Turn().begin(ALL_DURABLE, 1_000, 256, 1, queue::remove));
+        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 1_000, 256, 1, queue::remove));
 
         assertEquals(List.of(2L), all.delivered);
         assertEquals(1, queue.messageCount());
@@ -320,7 +320,7 @@ class SelectiveQueueTest {
         List<Long> seen = new ArrayList<>();
         ScanBudget budget = new ScanBudget();
         long lastNumber = 5_000;
-        QueueWalk walk = new QueueWalk(queue, 1_305, 9, 0);
+        QueueIterator walk = new QueueIterator(queue, 1_305, 9, 0);
         while (!walk.isAtEnd()) {
             budget.refill(1);
             for (int i = 0; i < 7 && walk.next(budget); i++) {
@@ -329,7 +329,7 @@ class SelectiveQueueTest {
             }
             add(++lastNumber, lastNumber, 9);
             queue.recovery().removeNumber(300);
-            walk = walk.isAtEnd() ? walk : new QueueWalk(queue, 1_305, walk.priority(), walk.number());
+            walk = walk.isAtEnd() ? walk : new QueueIterator(queue, 1_305, walk.priority(), walk.number());
         }
 
         List<Long> expected = new ArrayList<>();

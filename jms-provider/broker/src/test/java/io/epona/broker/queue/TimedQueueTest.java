@@ -17,7 +17,7 @@ class TimedQueueTest {
     private static final long ALL_DURABLE = Long.MAX_VALUE;
     private static final int PRIORITY = 4;
 
-    private final Deadlines deadlines = new Deadlines();
+    private final ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
     private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> expired = new ArrayList<>();
@@ -28,7 +28,7 @@ class TimedQueueTest {
         }
 
         @Override
-        public void deliver(long deliveryId, EntryChunk chunk, int index) {
+        public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
             delivered.add(chunk.number(index));
         }
     });
@@ -39,17 +39,17 @@ class TimedQueueTest {
     }
 
     private void add(long number, int priority, long expirationMs, long dueMs) {
-        queue.add(number, number * 8, 100, priority, expirationMs, dueMs, EntryTraits.of(1, false, 0));
+        queue.add(number, number * 8, 100, priority, expirationMs, dueMs, QueueEntryAttributes.of(1, false, 0));
     }
 
-    private void expire(EntryChunk chunk, int index) {
+    private void expire(QueueEntryChunk chunk, int index) {
         expired.add(chunk.number(index));
         queue.remove(chunk, index);
     }
 
     private void advanceTo(long nowMs) {
-        for (EntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            Rescheduling.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire);
+        for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
+            QueueEntryScheduler.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire);
         }
     }
 
@@ -57,7 +57,7 @@ class TimedQueueTest {
         delivered.clear();
         consumer.clearCredit();
         consumer.addCredit(count, 1 << 30);
-        queue.dispatch(new Turn().begin(ALL_DURABLE, nowMs, 1_000_000, 1, this::expire));
+        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, nowMs, 1_000_000, 1, this::expire));
         return List.copyOf(delivered);
     }
 
@@ -73,7 +73,7 @@ class TimedQueueTest {
         assertEquals(List.of(), deliver(10, 99));
         advanceTo(100);
         assertEquals(List.of(1L), deliver(10, 100));
-        assertEquals(Deadlines.NEVER, deadlines.nextMs());
+        assertEquals(ChunkDeadlineHeap.NEVER, deadlines.nextMs());
         assertEquals(0, queue.delayedCount());
     }
 
@@ -100,8 +100,8 @@ class TimedQueueTest {
 
         delivered.clear();
         consumer.addCredit(1, 1);
-        assertEquals(DispatchResult.NOT_DURABLE, queue.dispatch(new Turn().begin(8, 100, 100, 1, this::expire)));
-        assertEquals(DispatchResult.DONE, queue.dispatch(new Turn().begin(9, 100, 100, 1, this::expire)));
+        assertEquals(DispatchResult.NOT_DURABLE, queue.dispatch(new DispatchTurn().begin(8, 100, 100, 1, this::expire)));
+        assertEquals(DispatchResult.DONE, queue.dispatch(new DispatchTurn().begin(9, 100, 100, 1, this::expire)));
         assertEquals(List.of(1L), delivered);
     }
 
@@ -117,7 +117,7 @@ class TimedQueueTest {
                     }
 
                     @Override
-                    public void deliver(long deliveryId, EntryChunk chunk, int index) {
+                    public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
                         selected.add(chunk.number(index));
                     }
                 },
@@ -129,11 +129,11 @@ class TimedQueueTest {
         add(2, PRIORITY, 0, 100);
         add(3, PRIORITY, 0, 0);
         add(4, PRIORITY, 0, 0);
-        queue.dispatch(new Turn().begin(ALL_DURABLE, 0, 100, 1, this::expire));
+        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 0, 100, 1, this::expire));
         assertEquals(List.of(4L), selected);
 
         advanceTo(100);
-        queue.dispatch(new Turn().begin(ALL_DURABLE, 100, 100, 1, this::expire));
+        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 100, 100, 1, this::expire));
 
         assertEquals(List.of(4L, 2L), selected);
         assertEquals(List.of(1L, 3L), deliver(10, 100));
@@ -161,7 +161,7 @@ class TimedQueueTest {
         advanceTo(200);
         assertEquals(List.of(), expired, "it is in flight");
 
-        consumer.takeInFlight(1, 1, queue::putBack);
+        consumer.takeInFlight(1, 1, queue::requeue);
         advanceTo(200);
 
         assertEquals(List.of(1L), expired);
@@ -175,7 +175,7 @@ class TimedQueueTest {
         deliver(2_000, 10);
         consumer.takeInFlight(1, 2_000, queue::remove);
 
-        assertEquals(Deadlines.NEVER, deadlines.nextMs());
+        assertEquals(ChunkDeadlineHeap.NEVER, deadlines.nextMs());
     }
 
     @Test
@@ -191,8 +191,8 @@ class TimedQueueTest {
     @Test
     void shouldKeepAnExpiredMessageThatCannotBeRemoved() {
         add(1, PRIORITY, 100, 0);
-        EntryChunk chunk = deadlines.pollDue(100);
-        Rescheduling.onDeadline(queue, chunk, 100, (entry, index) -> Rescheduling.keepExpired(queue, entry, index, 300));
+        QueueEntryChunk chunk = deadlines.pollDue(100);
+        QueueEntryScheduler.onDeadline(queue, chunk, 100, (entry, index) -> QueueEntryScheduler.keepExpired(queue, entry, index, 300));
 
         assertEquals(300, deadlines.nextMs());
         assertEquals(List.of(), deliver(10, 200));
@@ -203,7 +203,7 @@ class TimedQueueTest {
     @Test
     void shouldNotCountMessagesRemovedBeforeTheRestart() {
         for (int number = 1; number <= 3; number++) {
-            queue.recovery().restore(number, 8L * number, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
+            queue.recovery().restore(number, 8L * number, 100, PRIORITY, 0, 70, QueueEntryAttributes.of(1, false, 0));
         }
         queue.recovery().removeNumber(1);
         queue.recovery().removeNumber(2);
@@ -215,18 +215,18 @@ class TimedQueueTest {
 
     @Test
     void shouldRestoreTimesAndCounts() {
-        queue.recovery().restore(5, 40, 100, PRIORITY, 0, 70, EntryTraits.of(1, false, 0));
-        queue.recovery().restore(3, 24, 100, PRIORITY, 90, 0, EntryTraits.of(1, false, 0));
-        queue.recovery().restore(4, 32, 100, PRIORITY, 0, 60, EntryTraits.of(1, false, 0));
-        queue.recovery().restoreReturn(3, 2, 80);
-        queue.recovery().restoreReturn(4, 7, 0);
-        queue.recovery().restoreReturn(99, 1, 1);
-        queue.recovery().restore(2, 16, 100, PRIORITY, 0, 50, EntryTraits.of(1, false, 0));
+        queue.recovery().restore(5, 40, 100, PRIORITY, 0, 70, QueueEntryAttributes.of(1, false, 0));
+        queue.recovery().restore(3, 24, 100, PRIORITY, 90, 0, QueueEntryAttributes.of(1, false, 0));
+        queue.recovery().restore(4, 32, 100, PRIORITY, 0, 60, QueueEntryAttributes.of(1, false, 0));
+        queue.recovery().restoreRequeued(3, 2, 80);
+        queue.recovery().restoreRequeued(4, 7, 0);
+        queue.recovery().restoreRequeued(99, 1, 1);
+        queue.recovery().restore(2, 16, 100, PRIORITY, 0, 50, QueueEntryAttributes.of(1, false, 0));
         queue.recovery().finishRecovery(50);
 
         assertEquals(2, queue.delayedCount());
         assertEquals(70, deadlines.nextMs());
-        queue.show(4, PRIORITY, (chunk, index) -> assertEquals(7, chunk.deliveryCount(index)));
+        queue.visit(4, PRIORITY, (chunk, index) -> assertEquals(7, chunk.deliveryCount(index)));
         assertEquals(List.of(2L, 4L), deliver(10, 65));
         advanceTo(80);
         assertEquals(List.of(3L, 5L), deliver(10, 80));
@@ -236,23 +236,23 @@ class TimedQueueTest {
     void shouldOrderRunsByTime() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        List<EntryChunk> chunks = new ArrayList<>();
-        Map<EntryChunk, Long> expected = new java.util.IdentityHashMap<>();
+        List<QueueEntryChunk> chunks = new ArrayList<>();
+        Map<QueueEntryChunk, Long> expected = new java.util.IdentityHashMap<>();
         for (int i = 0; i < 300; i++) {
-            chunks.add(new EntryChunk(null));
+            chunks.add(new QueueEntryChunk(null));
         }
         for (int step = 0; step < 20_000; step++) {
-            EntryChunk chunk = chunks.get(random.nextInt(chunks.size()));
+            QueueEntryChunk chunk = chunks.get(random.nextInt(chunks.size()));
             if (random.nextInt(3) == 0) {
                 deadlines.remove(chunk);
                 expected.remove(chunk);
             } else {
                 long timeMs = random.nextInt(1_000);
-                deadlines.require(chunk, timeMs);
+                deadlines.schedule(chunk, timeMs);
                 expected.merge(chunk, timeMs, Math::min);
             }
             long earliest =
-                    expected.values().stream().mapToLong(Long::longValue).min().orElse(Deadlines.NEVER);
+                    expected.values().stream().mapToLong(Long::longValue).min().orElse(ChunkDeadlineHeap.NEVER);
             assertEquals(earliest, deadlines.nextMs(), "seed=" + seed + " step=" + step);
         }
     }
@@ -304,7 +304,7 @@ class TimedQueueTest {
                     consumer.takeInFlight(delivery, delivery, queue::remove);
                     expirations.remove(number);
                 } else if (how == 1) {
-                    consumer.takeInFlight(delivery, delivery, queue::putBack);
+                    consumer.takeInFlight(delivery, delivery, queue::requeue);
                     ready.add(number);
                 } else {
                     consumer.takeInFlight(delivery, delivery, (chunk, index) -> queue.delay(chunk, index, until));

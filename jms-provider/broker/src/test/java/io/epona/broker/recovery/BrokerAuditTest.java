@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.destination.Policies;
-import io.epona.broker.queue.Deadlines;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageMemory;
+import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.StateAudit;
 import io.epona.broker.users.Users;
 import io.epona.buffer.NioBuffer;
@@ -29,15 +29,15 @@ import org.junit.jupiter.api.Test;
 /** The audit finds planted faults, and stale references throw. */
 class BrokerAuditTest {
     private static final int LENGTH = 100;
-    private static final int TRAITS = EntryTraits.of(1, false, 0);
-    private static final int SHARE = EntryTraits.share(LENGTH, TRAITS);
+    private static final int TRAITS = QueueEntryAttributes.of(1, false, 0);
+    private static final int SHARE = QueueEntryAttributes.share(LENGTH, TRAITS);
 
     private final SimulatedJournal journal = new SimulatedJournal(new Random(1), () -> 1);
     private final NioBuffer body = NioBuffer.growable(LENGTH);
     private BrokerState state;
-    private MessageMemory memory;
+    private InMemoryMessageStore memory;
     private MessageQueue queue;
-    private EntryChunk chunk;
+    private QueueEntryChunk chunk;
     private long position;
     private long slot;
 
@@ -51,9 +51,9 @@ class BrokerAuditTest {
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                CoreSettings.Transactions.DEFAULT);
-        state = BrokerState.begin(
-                settings, new Policies(settings.destinations()), new Deadlines(), work -> {}, () -> 1);
+                CoreSettings.XaSettings.DEFAULT);
+        state = BrokerState.empty(
+                settings, new DestinationPolicies(settings.destinations()), new ChunkDeadlineHeap(), work -> {}, () -> 1);
         state.open(journal);
         memory = state.stores().memory();
         queue = state.destinations().createQueue("orders");
@@ -142,7 +142,7 @@ class BrokerAuditTest {
     void shouldFindAWrongCounter() {
         // Counts a delayed message that is not delayed once recovery has replaced it.
         queue.delay(chunk, 0, 1_000);
-        queue.recovery().restoreReturn(1, 1, 0);
+        queue.recovery().restoreRequeued(1, 1, 0);
         assertFinds("delayed count differs: queue=orders live=1 recomputed=0");
     }
 

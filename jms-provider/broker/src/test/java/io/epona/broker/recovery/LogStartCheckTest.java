@@ -3,11 +3,11 @@ package io.epona.broker.recovery;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectsFormat;
-import io.epona.broker.store.LogStart;
+import io.epona.broker.store.ExpectedLogStart;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SimulatedJournal;
@@ -23,7 +23,7 @@ class LogStartCheckTest {
     private final SimulatedJournal journal = new SimulatedJournal(new Random(1), () -> 1);
 
     private void check(MessageQueue... nameless) throws JournalCorruptException {
-        LogStart start = new LogStart();
+        ExpectedLogStart start = new ExpectedLogStart();
         journal.recover(start::onRecord);
         new LogStartCheck(new JournalSegment("oldest", BASE, BASE, 0))
                 .requireStart(start.position(), List.of(nameless));
@@ -34,7 +34,7 @@ class LogStartCheckTest {
         effects.open(journal);
         effects.format().activate(version, effects);
         effects.numbersGiven(1, 1);
-        LogStart.write(journal, version, position);
+        ExpectedLogStart.write(journal, version, position);
     }
 
     @Test
@@ -59,7 +59,7 @@ class LogStartCheckTest {
         MessageQueue nameless = new MessageQueue(1, "number 1", true, queue -> {});
         assertDoesNotThrow(() -> check(nameless));
 
-        nameless.add(1, BASE + 72, 1, 0, 0, 0, EntryTraits.of(1, false, 0));
+        nameless.add(1, BASE + 72, 1, 0, 0, 0, QueueEntryAttributes.of(1, false, 0));
         assertThrows(JournalCorruptException.class, () -> check(nameless));
     }
 }

@@ -65,11 +65,11 @@ class BatchChainTest {
     @Test
     void shouldKeepItsJournalIdBesideSegmentsThatACrashLeftWithoutAHeader() throws Exception {
         apply(1, batch(CLUSTER, 0, "a"));
-        long id = HeldFile.journalId(directory);
+        long id = ResyncFile.journalId(directory);
 
         for (int file = 1; file < 10; file++) {
             Files.write(directory.resolve(file + "000000000000000.epj"), new byte[18]);
-            assertEquals(id, HeldFile.journalId(directory));
+            assertEquals(id, ResyncFile.journalId(directory));
         }
     }
 
@@ -98,6 +98,6 @@ class BatchChainTest {
         }
 
         assertEquals(ResyncReason.DIVERGED, rejection(2, batch(CLUSTER, hash, "x", "c")));
-        assertEquals(new Place(0, 2), apply(2, batch(CLUSTER, hash, "b", "c")).place());
+        assertEquals(new Place(0, 2), apply(2, batch(CLUSTER, hash, "b", "c")).batchId());
     }
 }

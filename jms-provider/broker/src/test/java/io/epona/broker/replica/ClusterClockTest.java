@@ -22,7 +22,7 @@ class ClusterClockTest {
 
     private void hearForTwoSeconds() {
         for (int i = 0; i < 20; i++) {
-            clock.hear(leaderMs());
+            clock.onLeaderTime(leaderMs());
             passedMs += 100;
         }
     }
@@ -30,7 +30,7 @@ class ClusterClockTest {
     @Test
     void shouldUseTheLocalClockIfItAgreesWithTheLeader() {
         hearForTwoSeconds();
-        clock.takeOver();
+        clock.onElected();
         passedMs += HOUR_MS;
         aheadMs = -300;
 
@@ -42,9 +42,9 @@ class ClusterClockTest {
     @Test
     void shouldNotGoBackIfTheLocalClockIsBehind() {
         aheadMs = -HOUR_MS;
-        clock.hear(leaderMs());
+        clock.onLeaderTime(leaderMs());
         passedMs += 5_000;
-        clock.takeOver();
+        clock.onElected();
 
         assertEquals(leaderMs(), clock.time());
         passedMs += HOUR_MS;
@@ -57,7 +57,7 @@ class ClusterClockTest {
     void shouldCatchUpSlowlyIfTheLocalClockIsAhead() {
         aheadMs = 2 * HOUR_MS;
         hearForTwoSeconds();
-        clock.takeOver();
+        clock.onElected();
 
         assertEquals(leaderMs(), clock.time());
         passedMs += HOUR_MS;
@@ -70,10 +70,10 @@ class ClusterClockTest {
     @Test
     void shouldNotTreatReplayedTimestampsAsCurrent() {
         for (long agoMs = HOUR_MS; agoMs > HOUR_MS / 2; agoMs -= 1_000) {
-            clock.hear(leaderMs() - agoMs);
+            clock.onLeaderTime(leaderMs() - agoMs);
             passedMs++;
         }
-        clock.takeOver();
+        clock.onElected();
 
         assertEquals(leaderMs(), clock.time());
     }
@@ -82,10 +82,10 @@ class ClusterClockTest {
     void shouldNotGoBackWhenReelected() {
         aheadMs = 2 * HOUR_MS;
         hearForTwoSeconds();
-        clock.takeOver();
+        clock.onElected();
         passedMs += HOUR_MS;
         long beforeMs = clock.time();
-        clock.takeOver();
+        clock.onElected();
 
         assertEquals(beforeMs, clock.time());
     }

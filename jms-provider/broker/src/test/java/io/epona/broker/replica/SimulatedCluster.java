@@ -38,7 +38,7 @@ public final class SimulatedCluster implements Agreement {
     public Journal takeOver(SimulatedStore store, RecoveryHandler broker, DurabilityListener listener)
             throws JournalOpenException {
         leader = null;
-        Progress progress = new Progress(broker, new LogMarks(store.config().segmentLength() / MARKS_PER_SEGMENT));
+        ReplicationProgress progress = new ReplicationProgress(broker, new BatchPositionIndex(store.config().segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal files = store.open(progress, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
@@ -52,7 +52,7 @@ public final class SimulatedCluster implements Agreement {
                 listener.onFailed(cause);
             }
         });
-        Standby follower = new Standby(store.config().directory(), files, broker, progress, clock);
+        FollowerJournal follower = new FollowerJournal(store.config().directory(), files, broker, progress, clock);
         NioBuffer buffer = new NioBuffer();
         for (int index = (int) progress.logPosition(); index < committed.size(); index++) {
             Batch batch = committed.get(index);
@@ -71,7 +71,7 @@ public final class SimulatedCluster implements Agreement {
         Batch batch = proposed.poll();
         if (batch != null) {
             committed.add(batch);
-            leader.onAgreed(batch.place(), committed.size());
+            leader.onCommitted(batch.place(), committed.size());
         }
         return batch != null;
     }

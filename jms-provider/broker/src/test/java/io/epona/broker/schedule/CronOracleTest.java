@@ -83,7 +83,7 @@ class CronOracleTest {
     private static List<Instant> actual(Line line, ZoneId zone, Instant from, Instant to) {
         List<Instant> times = new ArrayList<>();
         try {
-            CronLine cron = CronLine.parse(line.text(), zone);
+            CronExpression cron = CronExpression.parse(line.text(), zone);
             for (Instant due = cron.next(from); due.isBefore(to); due = cron.next(due)) {
                 times.add(due);
             }

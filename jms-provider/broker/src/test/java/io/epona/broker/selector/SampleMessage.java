@@ -53,7 +53,7 @@ final class SampleMessage {
         return this;
     }
 
-    boolean matches(Selector selector) {
+    boolean matches(MessageSelector selector) {
         if (encoded == null) {
             encode();
         }
@@ -62,10 +62,10 @@ final class SampleMessage {
 
     /** Returns T, F, or U (unknown) if neither the condition nor its negation is true. */
     String truth(String condition) throws SelectorSyntaxException {
-        if (matches(Selector.parse(condition))) {
+        if (matches(MessageSelector.parse(condition))) {
             return "T";
         }
-        return matches(Selector.parse("NOT (" + condition + ")")) ? "F" : "U";
+        return matches(MessageSelector.parse("NOT (" + condition + ")")) ? "F" : "U";
     }
 
     /** The encoded message, from {@link #OFFSET} on. */

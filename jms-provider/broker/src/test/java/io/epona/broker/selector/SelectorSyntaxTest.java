@@ -82,7 +82,7 @@ class SelectorSyntaxTest {
             })
     void shouldReportTheErrorPosition(int position, String selector, String problem) {
         SelectorSyntaxException e =
-                assertThrows(SelectorSyntaxException.class, () -> Selector.parse(selector), selector);
+                assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(selector), selector);
         assertTrue(e.getMessage().contains(problem), e.getMessage());
         assertTrue(e.getMessage().contains("position=" + e.position()), e.getMessage());
         assertEquals(position, e.position(), e.getMessage());
@@ -92,14 +92,14 @@ class SelectorSyntaxTest {
     void shouldLimitNesting() throws Exception {
         int limit = SelectorParser.NESTING_LIMIT;
         for (String[] parts : new String[][] {{"(", "a = 1", ")"}, {"NOT ", "a = 2", ""}}) {
-            Selector deepest = Selector.parse(parts[0].repeat(limit) + parts[1] + parts[2].repeat(limit));
+            MessageSelector deepest = MessageSelector.parse(parts[0].repeat(limit) + parts[1] + parts[2].repeat(limit));
             assertEquals(parts[0].equals("("), message.matches(deepest));
             String deeper = parts[0].repeat(limit + 1) + parts[1] + parts[2].repeat(limit + 1);
-            SelectorSyntaxException e = assertThrows(SelectorSyntaxException.class, () -> Selector.parse(deeper));
+            SelectorSyntaxException e = assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(deeper));
             assertTrue(e.getMessage().contains("limit=" + limit), e.getMessage());
         }
-        assertThrows(SelectorSyntaxException.class, () -> Selector.parse("a = " + "- ".repeat(30_000) + "1"));
-        assertThrows(SelectorSyntaxException.class, () -> Selector.parse("(".repeat(Selector.MAX_LENGTH)));
+        assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse("a = " + "- ".repeat(30_000) + "1"));
+        assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse("(".repeat(MessageSelector.MAX_LENGTH)));
     }
 
     @Test
@@ -108,10 +108,10 @@ class SelectorSyntaxTest {
         assertEquals("F", message.truth("a = 1 AND ".repeat(6500) + "a = 2"));
         assertEquals("T", message.truth("a" + "+1".repeat(30_000) + " = 30001"));
         assertEquals("T", message.truth("b NOT IN ('x'" + ",'y'".repeat(16_000) + ")"));
-        String literal = "b <> '" + "x".repeat(Selector.MAX_LENGTH - 7) + "'";
-        assertTrue(message.matches(Selector.parse(literal)));
-        SelectorSyntaxException e = assertThrows(SelectorSyntaxException.class, () -> Selector.parse(literal + " "));
-        assertTrue(e.getMessage().contains("limit=" + Selector.MAX_LENGTH), e.getMessage());
+        String literal = "b <> '" + "x".repeat(MessageSelector.MAX_LENGTH - 7) + "'";
+        assertTrue(message.matches(MessageSelector.parse(literal)));
+        SelectorSyntaxException e = assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(literal + " "));
+        assertTrue(e.getMessage().contains("limit=" + MessageSelector.MAX_LENGTH), e.getMessage());
     }
 
     @Test
@@ -128,7 +128,7 @@ class SelectorSyntaxTest {
                 selector.append(words[random.nextInt(words.length)]).append(random.nextInt(4) == 0 ? "" : " ");
             }
             try {
-                message.matches(Selector.parse(selector.toString()));
+                message.matches(MessageSelector.parse(selector.toString()));
             } catch (SelectorSyntaxException e) {
                 assertTrue(e.position() >= 1 && e.position() <= selector.length() + 1, "seed=" + seed);
             } catch (RuntimeException e) {
@@ -142,7 +142,7 @@ class SelectorSyntaxTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         byte[] good = message.bytes();
-        Selector selector = Selector.parse("b LIKE '%x%' AND zzz IS NULL AND JMSType IS NULL AND JMSMessageID IS NULL");
+        MessageSelector selector = MessageSelector.parse("b LIKE '%x%' AND zzz IS NULL AND JMSType IS NULL AND JMSMessageID IS NULL");
         NioBuffer buffer = new NioBuffer();
         for (int i = 0; i < 50_000; i++) {
             byte[] bad = good.clone();

@@ -13,11 +13,11 @@ class ContainmentBackstopTest {
     void shouldNotContainAnExceptionAfterAnEffect() {
         EffectWriter effects = new EffectWriter(Durability.MEMORY);
         effects.open(new VolatileJournal(null));
-        Containment.Step step = () -> {
+        RequestFailureGuard.Step step = () -> {
             effects.producerForgotten(1);
             throw new IllegalStateException("planted");
         };
 
-        assertThrows(IllegalStateException.class, () -> new Containment(effects).check(null, step));
+        assertThrows(IllegalStateException.class, () -> new RequestFailureGuard(effects).check(null, step));
     }
 }

@@ -9,9 +9,9 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.scenario.ModelCheck;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,7 @@ class CoreSimulationTest {
      */
     private static final Set<String> NOT_ON_THE_WIRE = Set.of("Message", "Values", "HeldRefused");
 
-    private final Coverage coverage = new Coverage();
+    private final WireCoverage coverage = new WireCoverage();
     private final ModelCheck check = new ModelCheck(
             setup -> new SimulationDriver(setup, coverage), EnumSet.allOf(Feature.class), OPERATIONS, SHRINK_RUNS);
 
@@ -102,17 +102,17 @@ class CoreSimulationTest {
     }
 
     /** Its clients confirm long bursts of messages without sending them. */
-    private Driver lossyDriver(BrokerSetup setup) {
-        Driver real = new SimulationDriver(setup, coverage);
+    private BrokerDriver lossyDriver(BrokerSetup setup) {
+        BrokerDriver real = new SimulationDriver(setup, coverage);
         ClientDriver clients = proxy(
                 ClientDriver.class,
                 (self, method, arguments) -> "send".equals(method.getName())
                                 && arguments[1] instanceof List<?> messages
                                 && messages.size() > 6
-                        ? Collections.nCopies(messages.size(), Result.ACCEPTED)
+                        ? Collections.nCopies(messages.size(), DriverResponse.ACCEPTED)
                         : method.invoke(real.clients(), arguments));
         return proxy(
-                Driver.class,
+                BrokerDriver.class,
                 (self, method, arguments) ->
                         "clients".equals(method.getName()) ? clients : method.invoke(real, arguments));
     }

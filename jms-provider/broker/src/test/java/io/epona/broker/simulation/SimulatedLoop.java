@@ -1,13 +1,13 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.agent.BrokerLoop;
+import io.epona.broker.agent.BrokerEventLoop;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /** An event loop whose monotonic clock moves only when it is told to. It has nothing to do with the broker's wall clock. */
-final class SimulatedLoop implements BrokerLoop {
+final class SimulatedLoop implements BrokerEventLoop {
     /** Each reading advances the clock, so that busy waits terminate. */
     private static final long READING_NS = 2_000;
 

@@ -10,7 +10,7 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Restart;
+import io.epona.testing.driver.RestartKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ final class SimulatedNode implements DurabilityListener {
             }
             throw new AssertionError("broker does not start: " + e, e);
         }
-        core.reloadBy(onDone -> {
+        core.setReloader(onDone -> {
             core.changeUsers(settings.core().users());
             onDone.accept(null);
         });
@@ -104,12 +104,12 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** Stops the process and starts a new one; in a cluster, usually on the other node. */
-    void restart(Restart how) {
+    void restart(RestartKind how) {
         eventsUntilCrash = UNARMED;
-        if (how == Restart.GRACEFUL) {
+        if (how == RestartKind.GRACEFUL) {
             core.stop(ErrorCode.BROKER_CLOSING, "");
             journal.close();
-        } else if (how == Restart.POWER_LOSS) {
+        } else if (how == RestartKind.POWER_LOSS) {
             store.losePower(random);
         }
         if (cluster != null) {
@@ -125,9 +125,9 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** Picks a kind of crash that the durability level is guaranteed to survive. */
-    Restart anyCrash() {
+    RestartKind anyCrash() {
         boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster != null;
-        return isSynced && random.nextInt(4) > 0 ? Restart.POWER_LOSS : Restart.KILL;
+        return isSynced && random.nextInt(4) > 0 ? RestartKind.POWER_LOSS : RestartKind.KILL;
     }
 
     /**

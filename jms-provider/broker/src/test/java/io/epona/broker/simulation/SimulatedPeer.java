@@ -1,7 +1,7 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.agent.Peer;
-import io.epona.broker.inbound.PeerHandler;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
@@ -10,12 +10,12 @@ import java.util.Queue;
 import org.agrona.MutableDirectBuffer;
 
 /** A socket to the core. Frames arrive when the simulation says so, or never. */
-final class SimulatedPeer implements Peer {
+final class SimulatedPeer implements ClientSocket {
     private final SimulatedLoop loop;
     private final NioBuffer outgoing = NioBuffer.growable(1024);
     private final Queue<byte[]> toBroker = new ArrayDeque<>();
     private final FrameSink client;
-    private PeerHandler handler;
+    private ClientSocketHandler handler;
     private boolean isClosed;
 
     /** Receives each frame as the broker writes it. */
@@ -28,7 +28,7 @@ final class SimulatedPeer implements Peer {
         this.client = client;
     }
 
-    void bind(PeerHandler newHandler) {
+    void bind(ClientSocketHandler newHandler) {
         handler = newHandler;
     }
 
@@ -100,7 +100,7 @@ final class SimulatedPeer implements Peer {
     }
 
     @Override
-    public void admit() {
+    public void onHandshakeComplete() {
         // Frames of any length are accepted.
     }
 

@@ -16,7 +16,7 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.model.Topology;
+import io.epona.testing.model.TopologyModel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -54,7 +54,7 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                         level,
                         destinations(setup),
                         setup.has(Feature.USERS) ? Users.of(USERS, false, null) : Users.none(),
-                        new CoreSettings.Transactions(Topology.FOREVER_MS, Topology.FOREVER_MS))
+                        new CoreSettings.XaSettings(TopologyModel.FOREVER_MS, TopologyModel.FOREVER_MS))
                 // Ample, so that nothing is rejected, but everything is accounted for.
                 .withHeapBudget(1024L * MIB);
         JournalConfig journal = JournalConfig.builder(Path.of("simulated"))

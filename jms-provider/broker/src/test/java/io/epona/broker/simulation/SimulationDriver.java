@@ -8,20 +8,20 @@ import ch.qos.logback.core.read.ListAppender;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.FaultDriver;
 import org.slf4j.LoggerFactory;
 
 /** Runs the model's operations against a simulated broker. An error in the broker's log fails the run. */
-final class SimulationDriver implements Driver {
+final class SimulationDriver implements BrokerDriver {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
     private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
-    private final Simulation simulation;
+    private final BrokerSimulation simulation;
     private final WireClients clients;
     private final WireAdmin admin;
 
-    SimulationDriver(BrokerSetup setup, Coverage coverage) {
-        simulation = new Simulation(setup, coverage);
+    SimulationDriver(BrokerSetup setup, WireCoverage coverage) {
+        simulation = new BrokerSimulation(setup, coverage);
         clients = new WireClients(simulation);
         admin = new WireAdmin(simulation);
         // Runs provoke warnings by the thousand.

@@ -21,13 +21,13 @@ import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.DestinationState;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.driver.ScheduleSpec;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.ModelSelector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ final class WireAdmin implements AdminDriver {
     private static final int PAGE_ROWS = 1_000;
     private static final int SWEEP_MESSAGES = 1_000;
 
-    private final Simulation simulation;
+    private final BrokerSimulation simulation;
     private final WireConnection wire;
     private int replayCount;
 
@@ -56,12 +56,12 @@ final class WireAdmin implements AdminDriver {
 
     private record Row(DestinationKind kind, String name, String clientId, DestinationState state) {}
 
-    WireAdmin(Simulation simulation) {
+    WireAdmin(BrokerSimulation simulation) {
         this.simulation = simulation;
         this.wire = simulation.admin().wire;
     }
 
-    private Result ask(WireConnection.Request request) {
+    private DriverResponse ask(WireConnection.Request request) {
         return simulation.repeating(() -> wire.ask(request).result());
     }
 
@@ -70,7 +70,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result create(Address destination) {
+    public DriverResponse create(DestinationAddress destination) {
         return ask(request -> new CreateDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -80,8 +80,8 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result delete(Address destination, boolean isForced, Set<Integer> closed) {
-        Result result = ask(request -> new DeleteDestinationEncoder()
+    public DriverResponse delete(DestinationAddress destination, boolean isForced, Set<Integer> closed) {
+        DriverResponse result = ask(request -> new DeleteDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .kind(WireMessages.kind(destination))
@@ -98,7 +98,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result setProperties(Address destination, Map<String, String> changes) {
+    public DriverResponse setProperties(DestinationAddress destination, Map<String, String> changes) {
         simulation.onSettingsChanged();
         wire.coverage().properties.addAll(changes.keySet());
         return ask(request -> {
@@ -117,7 +117,7 @@ final class WireAdmin implements AdminDriver {
         });
     }
 
-    private Result sweep(int limit, SweepRequest step) {
+    private DriverResponse sweep(int limit, SweepRequest step) {
         return simulation.repeating(() -> {
             long count = 0;
             Cursor cursor = new Cursor((short) TOP_PRIORITY, 0, 0, Math.min(limit, SWEEP_MESSAGES));
@@ -126,7 +126,7 @@ final class WireAdmin implements AdminDriver {
                 MessagesHandledDecoder answer = handled(wire.ask(request -> step.encode(request, from)));
                 count += answer.count();
                 if (answer.complete() != 0 || count >= limit) {
-                    return new Result(count, null);
+                    return new DriverResponse(count, null);
                 }
                 int left = (int) Math.min(limit - count, SWEEP_MESSAGES);
                 cursor = new Cursor(answer.priority(), answer.lastMessage(), answer.afterMessage(), left);
@@ -135,7 +135,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result purge(Address queue, Selector selector, int limit) {
+    public DriverResponse purge(DestinationAddress queue, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new PurgeMessagesEncoder()
@@ -152,7 +152,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result move(Address queue, Address target, Selector selector, int limit) {
+    public DriverResponse move(DestinationAddress queue, DestinationAddress target, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new MoveMessagesEncoder()
@@ -169,7 +169,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result reschedule(Address queue, Selector selector, long dueMs) {
+    public DriverResponse reschedule(DestinationAddress queue, ModelSelector selector, long dueMs) {
         return sweep(
                 Integer.MAX_VALUE,
                 (request, cursor) -> new RescheduleMessagesEncoder()
@@ -191,7 +191,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result replay(Address source, Address target, Selector selector, long fromMs, long toMs) {
+    public DriverResponse replay(DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
         String name = "replay-" + ++replayCount;
         ReplayRequest step = (replay, afterMessage, forgetsName) -> wire.ask(request -> new ReplayMessagesEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -220,11 +220,11 @@ final class WireAdmin implements AdminDriver {
             count += answer.count();
         }
         simulation.repeating(() -> step.ask(replay, 0, true));
-        return new Result(count, null);
+        return new DriverResponse(count, null);
     }
 
     @Override
-    public Result seek(String clientId, String subscription, long fromMs) {
+    public DriverResponse seek(String clientId, String subscription, long fromMs) {
         return ask(request -> new SeekSubscriptionEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -235,7 +235,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result createSchedule(ScheduleSpec schedule) {
+    public DriverResponse createSchedule(ScheduleSpec schedule) {
         Map<String, String> properties = schedule.labels().properties();
         byte[] body = schedule.body().bytes();
         return ask(request -> {
@@ -255,7 +255,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Result deleteSchedule(String name) {
+    public DriverResponse deleteSchedule(String name) {
         return ask(request -> new DeleteScheduleEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -287,7 +287,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Map<Address, DestinationState> destinations() {
+    public Map<DestinationAddress, DestinationState> destinations() {
         int rows = simulation.broker.random().nextInt(8) == 0 ? 2 : PAGE_ROWS;
         return list(last -> request -> new ListDestinationsEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -300,11 +300,11 @@ final class WireAdmin implements AdminDriver {
                         .limit())
                 .stream()
                 .collect(Collectors.toMap(
-                        row -> new Address(row.name(), row.kind() == DestinationKind.TOPIC), Row::state));
+                        row -> new DestinationAddress(row.name(), row.kind() == DestinationKind.TOPIC), Row::state));
     }
 
     @Override
-    public Map<String, Long> subscriptions(Address topic) {
+    public Map<String, Long> subscriptions(DestinationAddress topic) {
         return list(last -> request -> new ListSubscriptionsEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
@@ -320,7 +320,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public boolean isStored(Message message) {
+    public boolean isStored(ModelMessage message) {
         MessagesHandledDecoder answer = null;
         while (answer == null || answer.complete() == 0 && answer.count() == 0) {
             long afterMessage = answer == null ? 0 : answer.afterMessage();
@@ -338,7 +338,7 @@ final class WireAdmin implements AdminDriver {
 
     /** The broker lists its reports when asked for an unknown one, so new reports are covered too. */
     @Override
-    public void readReports(Address destination, Message message) {
+    public void readReports(DestinationAddress destination, ModelMessage message) {
         String uri = (destination.isTopic() ? "topic://" : "queue://") + destination.name();
         Map<String, String> subjects = Map.of(
                 "delayedMessages",
@@ -346,7 +346,7 @@ final class WireAdmin implements AdminDriver {
                 "browsableQueue",
                 destination.name(),
                 "pastMessages",
-                (destination.isPattern() ? "*" : uri) + " 0 0 " + Selector.RED.text(),
+                (destination.isPattern() ? "*" : uri) + " 0 0 " + ModelSelector.RED.text(),
                 "messageTrace",
                 message == null ? "ID:none" : WireMessages.messageId(message));
         String rejection = inspect("none", "", 0).error();

@@ -12,12 +12,12 @@ import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.Transactions;
+import io.epona.testing.model.TransactionsModel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,12 +30,12 @@ import java.util.Set;
 final class WireApplication {
     final WireConnection wire;
     final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();
-    final Set<Address> temporaries = new LinkedHashSet<>();
+    final Set<DestinationAddress> temporaries = new LinkedHashSet<>();
     /** Messages received by the active browser. */
-    final List<Delivery> browsed = new ArrayList<>();
+    final List<ObservedDelivery> browsed = new ArrayList<>();
 
     private final List<WireSession> sessions = new ArrayList<>();
-    private final List<Delivery> deliveries;
+    private final List<ObservedDelivery> deliveries;
     private final List<String> refused = new ArrayList<>();
 
     /**
@@ -44,14 +44,14 @@ final class WireApplication {
      */
     WireApplication(
             SimulatedNode broker,
-            Coverage coverage,
+            WireCoverage coverage,
             BrokerSetup setup,
             int client,
             long id,
-            List<Delivery> deliveries) {
+            List<ObservedDelivery> deliveries) {
         this.deliveries = deliveries;
         String clientId = client < SessionId.CLIENTS ? SessionId.clientId(client) : "";
-        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && client == Transactions.CHECKED_CLIENT;
+        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && client == TransactionsModel.CHECKED_CLIENT;
         wire = new WireConnection(broker, coverage, id, clientId, this::onFrame);
         for (SessionId.Mode mode : SessionId.Mode.values()) {
             sessions.add(new WireSession(wire, new SessionId(client, mode), id + mode.ordinal(), isChecked));
@@ -94,7 +94,7 @@ final class WireApplication {
         }
         byte[] message = new byte[frame.messageLength()];
         frame.getMessage(message, 0, message.length);
-        Delivery delivery =
+        ObservedDelivery delivery =
                 WireMessages.decode(consumer.id, frame.deliveryId(), frame.deliveryCount(), message, frame.checksum());
         consumer.held.put(
                 delivery.tag(),
@@ -109,7 +109,7 @@ final class WireApplication {
     }
 
     /** Forgets deliveries that are settled, and closed consumers that hold no others. */
-    void forget(List<Delivery> settled) {
+    void forget(List<ObservedDelivery> settled) {
         settled.forEach(delivery -> consumers.get(delivery.consumer()).held.remove(delivery.tag()));
         consumers.values().removeIf(consumer -> consumer.isClosed && consumer.held.isEmpty());
     }
@@ -119,7 +119,7 @@ final class WireApplication {
      *
      * @param settling deliveries whose acknowledgement is under way. The broker may refuse these, and no others
      */
-    void reopen(Random random, List<Delivery> settling) {
+    void reopen(Random random, List<ObservedDelivery> settling) {
         if (wire.connect()) {
             consumers
                     .values()
@@ -158,7 +158,7 @@ final class WireApplication {
                 .limit());
     }
 
-    void createTemporary(Address address) {
+    void createTemporary(DestinationAddress address) {
         wire.ask(request -> new CreateTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)

@@ -11,14 +11,14 @@ import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.Decision;
-import io.epona.testing.driver.Delivery;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +31,9 @@ final class WireClients implements ClientDriver {
     private static final long CREDIT_BYTES = 1 << 30;
     private static final int TOP_PRIORITY = 9;
 
-    private final Simulation simulation;
+    private final BrokerSimulation simulation;
 
-    WireClients(Simulation simulation) {
+    WireClients(BrokerSimulation simulation) {
         this.simulation = simulation;
     }
 
@@ -46,11 +46,11 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public List<Result> send(SessionId id, List<Message> messages) {
+    public List<DriverResponse> send(SessionId id, List<ModelMessage> messages) {
         WireSession session = session(id);
         if (simulation.broker.journal().isFull() && !session.hasCredit()) {
             // With disk and memory both full, a producer waits; this one gives up without sending.
-            return messages.stream().map(message -> new Result(0, "no credit")).toList();
+            return messages.stream().map(message -> new DriverResponse(0, "no credit")).toList();
         }
         List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
         List<Long> sequences = messages.stream()
@@ -65,7 +65,7 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public Result sendBlocked(SessionId id, Message message, Runnable action) {
+    public DriverResponse sendBlocked(SessionId id, ModelMessage message, Runnable action) {
         WireSession session = session(id);
         long sequence = session.nextSequence();
         session.send(WireMessages.encode(message), sequence);
@@ -75,19 +75,19 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void sendInTransaction(SessionId id, List<Message> messages) {
+    public void sendInTransaction(SessionId id, List<ModelMessage> messages) {
         messages.forEach(message -> session(id).sendInTransaction(WireMessages.encode(message)));
     }
 
     @Override
-    public Result commit(SessionId id, List<Delivery> consumed) {
+    public DriverResponse commit(SessionId id, List<ObservedDelivery> consumed) {
         if (id.mode() == SessionId.Mode.XA) {
             return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.COMMIT_ONE_PHASE);
         }
         WireSession session = session(id);
         boolean isAutomatic = id.mode() == SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE && random().nextBoolean();
         long sequence = isAutomatic ? 0 : session.nextSequence();
-        Result result = simulation.repeating(
+        DriverResponse result = simulation.repeating(
                 consumed, () -> isAutomatic ? session.acknowledge(consumed) : session.commit(sequence, consumed));
         if (result.isAccepted()) {
             session.endTransaction();
@@ -98,9 +98,9 @@ final class WireClients implements ClientDriver {
         return result;
     }
 
-    private Result complete(SessionId id, List<Delivery> consumed, BranchEnd end, BranchVerb verb) {
+    private DriverResponse complete(SessionId id, List<ObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
         WireSession session = session(id);
-        Result result = simulation.repeating(consumed, () -> {
+        DriverResponse result = simulation.repeating(consumed, () -> {
             session.endBranch(consumed, end);
             return session.complete(session.branch(), verb);
         });
@@ -110,7 +110,7 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void rollBack(SessionId id, List<Delivery> seen) {
+    public void rollBack(SessionId id, List<ObservedDelivery> seen) {
         if (id.mode() == SessionId.Mode.XA) {
             complete(id, seen, random().nextBoolean() ? BranchEnd.SUCCESS : BranchEnd.FAIL, BranchVerb.ROLLBACK);
             return;
@@ -130,15 +130,15 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public Result prepare(SessionId id, List<Delivery> consumed) {
+    public DriverResponse prepare(SessionId id, List<ObservedDelivery> consumed) {
         return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.PREPARE);
     }
 
     @Override
-    public Result decide(String branch, Decision decision) {
+    public DriverResponse decide(String branch, ModelBranchDecision decision) {
         WireSession session = simulation.admin().session(SessionId.Mode.XA);
-        Result result = simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
-        if (decision == Decision.OPERATOR_COMMIT || decision == Decision.OPERATOR_ROLLBACK) {
+        DriverResponse result = simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
+        if (decision == ModelBranchDecision.OPERATOR_COMMIT || decision == ModelBranchDecision.OPERATOR_ROLLBACK) {
             simulation.repeating(() -> session.complete(branch, BranchVerb.FORGET));
         }
         return result;
@@ -150,24 +150,24 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public Result open(ConsumerSpec spec) {
+    public DriverResponse open(ConsumerSpec spec) {
         WireApplication client = simulation.client(spec.session().client());
         WireConsumer consumer = new WireConsumer(spec.id(), spec.session(), spec);
-        Result result = consumer.open(client.wire, false, 0).result();
+        DriverResponse result = consumer.open(client.wire, false, 0).result();
         if (result.isAccepted()) {
             client.consumers.put(spec.id(), consumer);
         }
         if (spec.fromMs() != ConsumerSpec.NOW) {
-            simulation.broker.idle(Simulation.CLOCK_CHECK_MS);
+            simulation.broker.idle(BrokerSimulation.CLOCK_CHECK_MS);
         }
         return result;
     }
 
     @Override
-    public void close(int id, List<Delivery> seen) {
+    public void close(int id, List<ObservedDelivery> seen) {
         WireApplication client = simulation.ownerOf(id);
         WireConsumer consumer = client.consumers.get(id);
-        consumer.held.keySet().retainAll(seen.stream().map(Delivery::tag).collect(Collectors.toSet()));
+        consumer.held.keySet().retainAll(seen.stream().map(ObservedDelivery::tag).collect(Collectors.toSet()));
         consumer.close(client.wire);
         client.forget(List.of());
         if (consumer.isVolatile()) {
@@ -202,12 +202,12 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public List<Delivery> takeDeliveries() {
+    public List<ObservedDelivery> takeDeliveries() {
         return simulation.takeDeliveries();
     }
 
     @Override
-    public void giveBack(Delivery delivery, boolean isExpired) {
+    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
         WireApplication client = simulation.ownerOf(delivery.consumer());
         WireConnection wire = client.wire;
         if (isExpired) {
@@ -227,12 +227,12 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void forget(List<Delivery> deliveries) {
+    public void forget(List<ObservedDelivery> deliveries) {
         deliveries.forEach(delivery -> simulation.ownerOf(delivery.consumer()).forget(List.of(delivery)));
     }
 
     @Override
-    public List<Delivery> load(List<Delivery> deliveries, SessionId session, int id) {
+    public List<ObservedDelivery> load(List<ObservedDelivery> deliveries, SessionId session, int id) {
         WireApplication client = simulation.client(session.client());
         WireConsumer source = client.consumers.get(deliveries.get(0).consumer());
         client.wire
@@ -251,18 +251,18 @@ final class WireClients implements ClientDriver {
         WireConsumer loaded = new WireConsumer(id, session, source.spec);
         loaded.isClosed = true;
         client.consumers.put(id, loaded);
-        List<Delivery> renamed = new ArrayList<>();
-        for (Delivery each : deliveries) {
+        List<ObservedDelivery> renamed = new ArrayList<>();
+        for (ObservedDelivery each : deliveries) {
             long tag = loaded.nextDeliveryId++;
             loaded.held.put(tag, source.held.remove(each.tag()));
-            renamed.add(new Delivery(
+            renamed.add(new ObservedDelivery(
                     id, tag, each.count(), each.destination(), each.headers(), each.properties(), each.body()));
         }
         return renamed;
     }
 
     @Override
-    public List<Delivery> browse(Address queue, Selector selector) {
+    public List<ObservedDelivery> browse(DestinationAddress queue, ModelSelector selector) {
         WireApplication client = simulation.admin();
         client.browsed.clear();
         BrowseAnsweredDecoder answer = null;
@@ -289,7 +289,7 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public Result unsubscribe(int client, String subscription) {
+    public DriverResponse unsubscribe(int client, String subscription) {
         WireConnection wire = simulation.client(client).wire;
         return simulation.repeating(() -> wire.ask(request -> new UnsubscribeEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -300,15 +300,15 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void createTemporary(int client, Address address) {
+    public void createTemporary(int client, DestinationAddress address) {
         simulation.client(client).createTemporary(address);
         simulation.client(client).temporaries.add(address);
     }
 
     @Override
-    public Result deleteTemporary(int client, Address address) {
+    public DriverResponse deleteTemporary(int client, DestinationAddress address) {
         WireConnection wire = simulation.client(client).wire;
-        Result result = wire.ask(request -> new DeleteTemporaryEncoder()
+        DriverResponse result = wire.ask(request -> new DeleteTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
                         .destinationKind(WireMessages.kind(address))

@@ -16,7 +16,7 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.DriverResponse;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class WireConnection {
     private static final int HEARTBEAT_MS = 30_000;
 
     private final SimulatedNode broker;
-    private final Coverage coverage;
+    private final WireCoverage coverage;
     private final long id;
     private final String clientId;
     private final Predicate<Frame> listener;
@@ -57,8 +57,8 @@ final class WireConnection {
             return response.code() == 0 ? null : response.code() + " " + response.text();
         }
 
-        Result result() {
-            return new Result(0, error());
+        DriverResponse result() {
+            return new DriverResponse(0, error());
         }
 
         Frame accepted() {
@@ -75,7 +75,7 @@ final class WireConnection {
     }
 
     /** @param listener sees each frame first, and returns whether it has handled it */
-    WireConnection(SimulatedNode broker, Coverage coverage, long id, String clientId, Predicate<Frame> listener) {
+    WireConnection(SimulatedNode broker, WireCoverage coverage, long id, String clientId, Predicate<Frame> listener) {
         this.broker = broker;
         this.coverage = coverage;
         this.id = id;
@@ -217,7 +217,7 @@ final class WireConnection {
         return "%016x%016x".formatted(id, id);
     }
 
-    Coverage coverage() {
+    WireCoverage coverage() {
         return coverage;
     }
 

@@ -3,7 +3,7 @@ package io.epona.broker.simulation;
 import io.epona.protocol.wire.CloseConsumerEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
 import io.epona.testing.driver.SessionId;
 import java.util.List;
@@ -33,7 +33,7 @@ final class WireConsumer {
 
     /** Whether its queue or subscription ends with the broker. */
     boolean isVolatile() {
-        Address destination = spec.destination();
+        DestinationAddress destination = spec.destination();
         return destination.isTemporary()
                 || destination.isTopic() && !spec.kind().isDurable();
     }

@@ -11,9 +11,9 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesDecoder;
 import io.epona.protocol.wire.ValuesEncoder;
-import io.epona.testing.driver.Address;
-import io.epona.testing.driver.Delivery;
-import io.epona.testing.driver.Message;
+import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,17 +23,17 @@ import org.agrona.DirectBuffer;
 final class WireMessages {
     private WireMessages() {}
 
-    static DestinationKind kind(Address address) {
+    static DestinationKind kind(DestinationAddress address) {
         return address.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE;
     }
 
-    static String messageId(Message message) {
+    static String messageId(ModelMessage message) {
         return "ID:" + message.id();
     }
 
-    static byte[] encode(Message message) {
+    static byte[] encode(ModelMessage message) {
         Map<String, String> properties = message.labels().properties();
-        properties.put(Message.ID, message.id());
+        properties.put(ModelMessage.ID, message.id());
         byte[] values = encode(properties);
         byte[] body = message.body().bytes();
         NioBuffer buffer = NioBuffer.growable(body.length + 2_048);
@@ -85,14 +85,14 @@ final class WireMessages {
     }
 
     /** @param checksum as the broker has sent it with the message */
-    static Delivery decode(int consumer, long tag, int count, byte[] encoded, int checksum) {
+    static ObservedDelivery decode(int consumer, long tag, int count, byte[] encoded, int checksum) {
         if (checksum != MessageChecksum.of(encoded, 0, encoded.length)) {
             throw new AssertionError("checksum is wrong or missing: consumer=" + consumer + " checksum=" + checksum);
         }
         MessageDecoder message = new MessageDecoder().wrapAndApplyHeader(wrap(encoded), 0, new MessageHeaderDecoder());
-        Delivery.Headers headers =
-                new Delivery.Headers(message.flags().persistent(), message.priority(), message.expirationMs() != 0);
-        Address destination = new Address(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
+        ObservedDelivery.Headers headers =
+                new ObservedDelivery.Headers(message.flags().persistent(), message.priority(), message.expirationMs() != 0);
+        DestinationAddress destination = new DestinationAddress(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
         message.skipMessageId();
         message.skipCorrelationId();
         message.skipJmsType();
@@ -101,7 +101,7 @@ final class WireMessages {
         message.getProperties(values, 0, values.length);
         byte[] body = new byte[message.bodyLength()];
         message.getBody(body, 0, body.length);
-        return new Delivery(consumer, tag, count, destination, headers, properties(values), body);
+        return new ObservedDelivery(consumer, tag, count, destination, headers, properties(values), body);
     }
 
     private static Map<String, String> properties(byte[] encoded) {

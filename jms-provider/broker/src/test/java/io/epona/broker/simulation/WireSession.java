@@ -1,7 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.protocol.Inquiry;
+import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.AcknowledgeEncoder;
@@ -23,12 +23,12 @@ import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchEncoder;
-import io.epona.testing.driver.Address;
-import io.epona.testing.driver.Body;
-import io.epona.testing.driver.Delivery;
-import io.epona.testing.driver.Labels;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.SeededBody;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,8 +158,8 @@ final class WireSession {
 
     /** Sends a message with a bit flipped in transit. It is never resent, so it must never appear. */
     void sendDamaged(Random random) {
-        byte[] message = WireMessages.encode(new Message(
-                "damaged", Address.queue("damaged"), true, 0, 0, 0, Labels.NONE, new Body(0, random.nextInt(100))));
+        byte[] message = WireMessages.encode(new ModelMessage(
+                "damaged", DestinationAddress.queue("damaged"), true, 0, 0, 0, ModelMessageProperties.NONE, new SeededBody(0, random.nextInt(100))));
         int checksum = MessageChecksum.of(message, 0, message.length);
         message[random.nextInt(message.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
         write(message, false, lastSequence + 1, checksum);
@@ -179,12 +179,12 @@ final class WireSession {
     }
 
     /** @param sequence 0 for a send that is not confirmed */
-    Result outcome(long sequence) {
+    DriverResponse outcome(long sequence) {
         if (sequence == 0) {
-            return Result.ACCEPTED;
+            return DriverResponse.ACCEPTED;
         }
         wire.await(() -> isSettled(sequence), "send or commit");
-        return new Result(0, rejections.get(sequence));
+        return new DriverResponse(0, rejections.get(sequence));
     }
 
     void sendInTransaction(byte[] message) {
@@ -195,7 +195,7 @@ final class WireSession {
         write(message, true, pending.size());
     }
 
-    Result commit(long sequence, List<Delivery> consumed) {
+    DriverResponse commit(long sequence, List<ObservedDelivery> consumed) {
         CommitEncoder frame = new CommitEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .session(number())
@@ -213,9 +213,9 @@ final class WireSession {
 
     private record Range(int consumer, long from, long to) {}
 
-    private static List<Range> ranges(List<Delivery> deliveries) {
+    private static List<Range> ranges(List<ObservedDelivery> deliveries) {
         List<Range> ranges = new ArrayList<>();
-        for (Delivery delivery : deliveries) {
+        for (ObservedDelivery delivery : deliveries) {
             Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
             if (last != null && last.consumer() == delivery.consumer() && last.to() + 1 == delivery.tag()) {
                 ranges.set(ranges.size() - 1, new Range(last.consumer(), last.from(), delivery.tag()));
@@ -227,7 +227,7 @@ final class WireSession {
     }
 
     /** Acknowledges as the automatic modes do, and asks for the confirmation. */
-    Result acknowledge(List<Delivery> consumed) {
+    DriverResponse acknowledge(List<ObservedDelivery> consumed) {
         long sequence = ++lastAcknowledgement;
         for (List<Range> each : List.of(ranges(consumed), List.<Range>of())) {
             AcknowledgeEncoder frame = new AcknowledgeEncoder()
@@ -240,10 +240,10 @@ final class WireSession {
             wire.write(frame.limit());
         }
         wire.await(() -> confirmedAcknowledgement >= sequence, "acknowledgement");
-        return Result.ACCEPTED;
+        return DriverResponse.ACCEPTED;
     }
 
-    void recover(List<Delivery> seen) {
+    void recover(List<ObservedDelivery> seen) {
         Map<Integer, Long> lastSeen = new TreeMap<>();
         seen.forEach(delivery -> lastSeen.merge(delivery.consumer(), delivery.tag(), Math::max));
         wire.ask(request -> {
@@ -271,7 +271,7 @@ final class WireSession {
     }
 
     private static int formatId(String branch) {
-        return branch.startsWith(CHECKED_PREFIX) ? Inquiry.formatId(0) : FORMAT_ID;
+        return branch.startsWith(CHECKED_PREFIX) ? TransactionCheckProtocol.formatId(0) : FORMAT_ID;
     }
 
     private void ensureBranch() {
@@ -282,7 +282,7 @@ final class WireSession {
     }
 
     private void startBranch(BranchStart start) {
-        Result started = answer(wire.ask(request -> new StartBranchEncoder()
+        DriverResponse started = answer(wire.ask(request -> new StartBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .session(number())
@@ -299,7 +299,7 @@ final class WireSession {
     }
 
     /** Ends the session's association with its branch. A failure surfaces when the branch is completed. */
-    void endBranch(List<Delivery> consumed, BranchEnd end) {
+    void endBranch(List<ObservedDelivery> consumed, BranchEnd end) {
         ensureBranch();
         wire.ask(request -> {
             EndBranchEncoder frame = new EndBranchEncoder()
@@ -323,7 +323,7 @@ final class WireSession {
     }
 
     /** @param branch of any session */
-    Result complete(String branch, BranchVerb verb) {
+    DriverResponse complete(String branch, BranchVerb verb) {
         wire.coverage().verbs.add(verb);
         return answer(wire.ask(request -> new CompleteBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -337,10 +337,10 @@ final class WireSession {
                 .limit()));
     }
 
-    private static Result answer(WireConnection.Frame frame) {
+    private static DriverResponse answer(WireConnection.Frame frame) {
         BranchAnsweredDecoder answer =
                 new BranchAnsweredDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
-        return answer.code() == 0 ? Result.ACCEPTED : Result.rejected("XA " + answer.code() + " " + answer.text());
+        return answer.code() == 0 ? DriverResponse.ACCEPTED : DriverResponse.rejected("XA " + answer.code() + " " + answer.text());
     }
 
     Set<String> preparedBranches() {

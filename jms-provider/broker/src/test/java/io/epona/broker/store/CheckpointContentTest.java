@@ -7,8 +7,8 @@ import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.ProducerAdvancedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
-import io.epona.broker.queue.EntryChunk;
-import io.epona.broker.queue.EntryTraits;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
@@ -84,7 +84,7 @@ class CheckpointContentTest {
 
     private static void writeRuns(MessageQueue queue, EffectWriter to) {
         long last = 0;
-        for (EntryChunk chunk = queue.chunkAfter(PRIORITY, last);
+        for (QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, last);
                 chunk != null;
                 chunk = queue.chunkAfter(PRIORITY, last)) {
             to.messagesIndexed(queue.number(), PRIORITY, chunk);
@@ -95,7 +95,7 @@ class CheckpointContentTest {
     private static List<String> entries(MessageQueue queue) {
         List<String> entries = new ArrayList<>();
         queue.forEach((chunk, index) -> {
-            if (chunk.position(index) >= 0 && !EntryTraits.isSpilled(chunk.traits(index))) {
+            if (chunk.position(index) >= 0 && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
                 entries.add(chunk.number(index) + " " + chunk.position(index) + " " + chunk.length(index) + " "
                         + chunk.traits(index) + " " + chunk.expirationMs(index) + " "
                         + chunk.dueMs(index));
@@ -113,7 +113,7 @@ class CheckpointContentTest {
         for (int i = 0; i < 50_000; i++) {
             number += 1 + random.nextInt(random.nextInt(100) == 0 ? 1 << 30 : 3);
             long position = random.nextInt(20) == 0 ? -1 - i : random.nextLong() >>> 1 + random.nextInt(40) & -8;
-            int traits = EntryTraits.of(1 + random.nextInt(9_000), random.nextInt(10) == 0, random.nextInt(70_000));
+            int traits = QueueEntryAttributes.of(1 + random.nextInt(9_000), random.nextInt(10) == 0, random.nextInt(70_000));
             long expirationMs = random.nextInt(3) == 0 ? random.nextLong() >>> 1 : 0;
             long dueMs = random.nextInt(5) == 0 ? random.nextLong() >>> 1 : 0;
             queue.add(number, position, random.nextInt(1 << 24), PRIORITY, expirationMs, dueMs, traits);
@@ -125,7 +125,7 @@ class CheckpointContentTest {
         write(to -> writeRuns(queue, to));
 
         MessageQueue restored = new MessageQueue(3, "orders", true, work -> {});
-        PackedEntries packed = new PackedEntries();
+        PackedQueueEntries packed = new PackedQueueEntries();
         MessagesIndexedDecoder run = new MessagesIndexedDecoder();
         read((type, buffer, offset) -> {
             assertEquals(MessagesIndexedDecoder.TEMPLATE_ID, type);
@@ -138,7 +138,7 @@ class CheckpointContentTest {
         assertEquals(entries(queue), entries(restored), "seed=" + seed);
     }
 
-    private static void apply(Producers producers, int type, DirectBuffer buffer, int offset) {
+    private static void apply(ProducerSequences producers, int type, DirectBuffer buffer, int offset) {
         MessageHeaderDecoder header = new MessageHeaderDecoder();
         if (type == SequenceRejectedDecoder.TEMPLATE_ID) {
             SequenceRejectedDecoder effect = new SequenceRejectedDecoder().wrapAndApplyHeader(buffer, offset, header);
@@ -151,15 +151,15 @@ class CheckpointContentTest {
 
     @Test
     void shouldKeepSequencesAndRejections() throws Exception {
-        Producers producers = new Producers();
+        ProducerSequences producers = new ProducerSequences();
         producers.advance(1, 10, 800);
         producers.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
-        producers.refuse(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
+        producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
         producers.advance(2, 5);
 
-        write(to -> producers.statements().forEach(statement -> statement.accept(to)));
+        write(to -> producers.checkpointSteps().forEach(statement -> statement.accept(to)));
 
-        Producers restored = new Producers();
+        ProducerSequences restored = new ProducerSequences();
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
         assertEquals(10, restored.lastSequence(1));
         assertEquals(producers.rejections(1), restored.rejections(1));
@@ -169,15 +169,15 @@ class CheckpointContentTest {
 
     @Test
     void shouldWriteRejectionsMissingFromTheJournalOnce() throws Exception {
-        Producers producers = new Producers();
-        producers.refuse(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
-        producers.refuse(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
-        Producers restored = new Producers();
+        ProducerSequences producers = new ProducerSequences();
+        producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
+        producers.rejectUnrecorded(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
+        ProducerSequences restored = new ProducerSequences();
 
         write(to -> {
-            producers.recordRefusals(1, to);
-            producers.recordRefusals(2, to);
-            producers.recordRefusals(2, to);
+            producers.recordPendingRejections(1, to);
+            producers.recordPendingRejections(2, to);
+            producers.recordPendingRejections(2, to);
         });
 
         List<Integer> types = new ArrayList<>();
@@ -191,15 +191,15 @@ class CheckpointContentTest {
 
     @Test
     void shouldRewriteOnlyStateRecordedBeforeAPosition() throws Exception {
-        Producers producers = new Producers();
+        ProducerSequences producers = new ProducerSequences();
         producers.advance(1, 10, 800);
         producers.advance(2, 20, 1_600);
         producers.reject(3, 5, ErrorCode.TRANSACTION_ROLLED_BACK, 100);
         producers.advance(3, 30, 1_600);
-        Producers restored = new Producers();
+        ProducerSequences restored = new ProducerSequences();
 
         write(to -> {
-            assertTrue(producers.recordAgain(1_000, to, 100));
+            assertTrue(producers.rewriteBefore(1_000, to, 100));
         });
 
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));

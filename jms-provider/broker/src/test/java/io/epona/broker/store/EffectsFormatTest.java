@@ -11,7 +11,7 @@ import io.epona.broker.effects.FormatActivatedEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.offline.MessageImport;
+import io.epona.broker.offline.OfflineMessageImporter;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -133,7 +133,7 @@ class EffectsFormatTest {
         }
 
         assertStartRefused();
-        assertThrows(IllegalStateException.class, () -> MessageImport.open(directory.resolve("journal")));
+        assertThrows(IllegalStateException.class, () -> OfflineMessageImporter.open(directory.resolve("journal")));
         assertEquals(List.of(new Stored(NUMBERS, CURRENT + 1, CURRENT + 1)), stored());
     }
 

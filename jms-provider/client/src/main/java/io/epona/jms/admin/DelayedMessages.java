@@ -1,6 +1,6 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.link.Administration;
+import io.epona.jms.link.AdminRequestSender;
 import jakarta.jms.JMSException;
 import java.time.Instant;
 import java.util.Map;
@@ -14,10 +14,10 @@ public final class DelayedMessages {
     private static final long CANCELLED = -1;
 
     private final EponaAdmin admin;
-    private final Administration administration;
+    private final AdminRequestSender administration;
     private final String queue;
 
-    DelayedMessages(EponaAdmin admin, Administration administration, String queue) {
+    DelayedMessages(EponaAdmin admin, AdminRequestSender administration, String queue) {
         this.admin = admin;
         this.administration = administration;
         this.queue = queue;
@@ -50,8 +50,8 @@ public final class DelayedMessages {
     }
 
     private MessagesHandled handle(String selector, long dueMs, long limit, LongConsumer progress) throws JMSException {
-        Administration.Selection selection = new Administration.Selection(queue, selector);
-        return AdminPaging.handle(
+        AdminRequestSender.QueueSelection selection = new AdminRequestSender.QueueSelection(queue, selector);
+        return AdminPaging.runInBatches(
                 (place, count) -> administration.reschedule(selection, dueMs, place, count), limit, progress);
     }
 }

@@ -2,12 +2,12 @@ package io.epona.jms.admin;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.Administration;
-import io.epona.jms.link.Administration.Selection;
-import io.epona.jms.link.ClientLink;
+import io.epona.jms.link.AdminRequestSender;
+import io.epona.jms.link.AdminRequestSender.QueueSelection;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.Way;
+import io.epona.jms.link.ConnectTarget;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -37,10 +37,10 @@ public final class EponaAdmin implements AutoCloseable {
 
     private static final int PAGE_ROWS = 500;
 
-    private final ClientLink link;
-    private final Administration administration;
+    private final ResumableConnection link;
+    private final AdminRequestSender administration;
 
-    private EponaAdmin(ClientLink link, ClientSession session) {
+    private EponaAdmin(ResumableConnection link, ClientSession session) {
         this.link = link;
         this.administration = session.administration();
     }
@@ -58,12 +58,12 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
-        ClientLink link = ClientLink.connect(new Way(parse(uri), Credentials.of(userName, password)), failure -> {
+        ResumableConnection link = ResumableConnection.connect(new ConnectTarget(parse(uri), Credentials.of(userName, password)), failure -> {
             // The next call reports the failure.
         });
         boolean isOpen = false;
         try {
-            link.introduce("");
+            link.handshake("");
             EponaAdmin admin = new EponaAdmin(link, link.openSession(false));
             isOpen = true;
             return admin;
@@ -88,7 +88,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @param pattern a name pattern, with {@code *} for one word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
-        AdminPaging.pages(
+        AdminPaging.forEachRow(
                 after -> administration.listDestinations(DestinationKind.NONE, after, PAGE_ROWS, pattern),
                 row -> consumer.accept(info(row)));
     }
@@ -111,7 +111,7 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public void forEachRow(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
         requireVersion(Protocol.REPORT_VERSION);
-        Administration.ReportPage page = administration.inspect(report, about, 0, PAGE_ROWS);
+        AdminRequestSender.ReportPage page = administration.inspect(report, about, 0, PAGE_ROWS);
         page.rows().forEach(consumer);
         while (!page.isComplete()) {
             page = administration.inspect(report, about, page.next(), PAGE_ROWS);
@@ -152,7 +152,7 @@ public final class EponaAdmin implements AutoCloseable {
     /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        AdminPaging.pages(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
+        AdminPaging.forEachRow(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }
@@ -160,8 +160,8 @@ public final class EponaAdmin implements AutoCloseable {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    private static DestinationInfo info(Administration.Row row) {
-        Administration.Counts counts = row.counts();
+    private static DestinationInfo info(AdminRequestSender.ListingRow row) {
+        AdminRequestSender.DestinationCounts counts = row.counts();
         return new DestinationInfo(
                 row.kind() == DestinationKind.QUEUE,
                 row.name(),
@@ -181,14 +181,14 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public List<SubscriptionInfo> subscriptions(String topic) throws JMSException {
         List<SubscriptionInfo> infos = new ArrayList<>();
-        Function<Administration.Row, SubscriptionInfo> toInfo = row -> new SubscriptionInfo(
+        Function<AdminRequestSender.ListingRow, SubscriptionInfo> toInfo = row -> new SubscriptionInfo(
                 row.clientId(),
                 row.name(),
                 row.counts().messages(),
                 row.counts().inFlight(),
                 row.counts().bytes(),
                 row.counts().consumers());
-        AdminPaging.pages(after -> administration.listSubscriptions(topic, after, PAGE_ROWS), row -> infos.add(toInfo.apply(row)));
+        AdminPaging.forEachRow(after -> administration.listSubscriptions(topic, after, PAGE_ROWS), row -> infos.add(toInfo.apply(row)));
         return infos;
     }
 
@@ -325,9 +325,9 @@ public final class EponaAdmin implements AutoCloseable {
         return purge(selection(queue, selector), false, limit, progress);
     }
 
-    private MessagesHandled purge(Selection selection, boolean isForced, long limit, LongConsumer progress)
+    private MessagesHandled purge(QueueSelection selection, boolean isForced, long limit, LongConsumer progress)
             throws JMSException {
-        return AdminPaging.handle((place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
+        return AdminPaging.runInBatches((place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
     }
 
     /**
@@ -342,13 +342,13 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        Selection selection = selection(queue, selector);
+        QueueSelection selection = selection(queue, selector);
         Objects.requireNonNull(target, "target");
-        return AdminPaging.handle((place, count) -> administration.move(selection, target, place, count), limit, progress);
+        return AdminPaging.runInBatches((place, count) -> administration.move(selection, target, place, count), limit, progress);
     }
 
-    private static Selection selection(String queue, String selector) {
-        return new Selection(Objects.requireNonNull(queue, "queue"), Objects.requireNonNull(selector, "selector"));
+    private static QueueSelection selection(String queue, String selector) {
+        return new QueueSelection(Objects.requireNonNull(queue, "queue"), Objects.requireNonNull(selector, "selector"));
     }
 
     /**
@@ -413,13 +413,13 @@ public final class EponaAdmin implements AutoCloseable {
      *     subscription is in use, {@code EPONA-3002} if it does not exist
      */
     public void seek(String clientId, String subscription, String point) throws JMSException {
-        requireVersion(Protocol.BEGINNING_VERSION);
+        requireVersion(Protocol.START_POSITION_VERSION);
         administration.seek(clientId, subscription, Beginning.parse(point));
     }
 
     /** Gives access to the delayed messages of a queue, to list, reschedule or cancel them. */
     public DelayedMessages delayed(String queue) throws JMSException {
-        requireVersion(Protocol.BEGINNING_VERSION);
+        requireVersion(Protocol.START_POSITION_VERSION);
         return new DelayedMessages(this, administration, queue);
     }
 
@@ -430,7 +430,7 @@ public final class EponaAdmin implements AutoCloseable {
      *     is taken
      */
     public void createSchedule(Schedule schedule) throws JMSException {
-        requireVersion(Protocol.BEGINNING_VERSION);
+        requireVersion(Protocol.START_POSITION_VERSION);
         EponaDestination destination;
         try {
             destination = EponaDestination.parse(schedule.destination());
@@ -440,7 +440,7 @@ public final class EponaAdmin implements AutoCloseable {
         administration.createSchedule(
                 destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC,
                 destination.name(),
-                new Administration.Appointment(
+                new AdminRequestSender.ScheduleTiming(
                         schedule.name(), schedule.cron(), schedule.zone().getId()),
                 schedule.body(),
                 schedule.properties());
@@ -452,7 +452,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if there is no such schedule
      */
     public void deleteSchedule(String name) throws JMSException {
-        requireVersion(Protocol.BEGINNING_VERSION);
+        requireVersion(Protocol.START_POSITION_VERSION);
         administration.deleteSchedule(name);
     }
 

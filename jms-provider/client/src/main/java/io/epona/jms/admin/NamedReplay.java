@@ -1,8 +1,8 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.link.Administration;
-import io.epona.jms.link.Administration.Handled;
-import io.epona.jms.link.Administration.Place;
+import io.epona.jms.link.AdminRequestSender;
+import io.epona.jms.link.AdminRequestSender.BulkStepResult;
+import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.function.LongConsumer;
@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
  * EponaAdmin}.
  */
 public final class NamedReplay {
-    private final Administration administration;
-    private final Administration.Past past;
+    private final AdminRequestSender administration;
+    private final AdminRequestSender.ReplayRange past;
 
     /**
      * The result of {@link NamedReplay#begin}.
@@ -24,9 +24,9 @@ public final class NamedReplay {
      */
     public record Start(long number, boolean isResumed) {}
 
-    NamedReplay(Administration administration, String name, Replay replay) {
+    NamedReplay(AdminRequestSender administration, String name, Replay replay) {
         this.administration = administration;
-        past = new Administration.Past(
+        past = new AdminRequestSender.ReplayRange(
                 replay.isOfQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC,
                 replay.source(),
                 replay.from().toEpochMilli(),
@@ -42,7 +42,7 @@ public final class NamedReplay {
      * @throws JMSException for the same reasons as {@link EponaAdmin#replay}
      */
     public Start begin() throws JMSException {
-        Handled handled = administration.replay(past, Place.START);
+        BulkStepResult handled = administration.replay(past, QueueCursor.START);
         return new Start(handled.place().lastMessage(), handled.count() != 0);
     }
 
@@ -55,10 +55,10 @@ public final class NamedReplay {
      */
     public long finish(long number, LongConsumer progress) throws JMSException {
         long count = 0;
-        Place place = new Place(number, 0, 0);
+        QueueCursor place = new QueueCursor(number, 0, 0);
         boolean isComplete = false;
         while (!isComplete) {
-            Handled handled = administration.replay(past, place);
+            BulkStepResult handled = administration.replay(past, place);
             count += handled.count();
             place = handled.place();
             isComplete = handled.isComplete();

@@ -1,15 +1,15 @@
 package io.epona.jms.check;
 
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ClientLink;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.Way;
+import io.epona.jms.link.ConnectTarget;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Inquiry;
+import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
@@ -35,15 +35,15 @@ public final class CheckedTransactions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedTransactions.class);
 
     private final CheckSettings settings;
-    private final ClientLink link;
+    private final ResumableConnection link;
     /** Completes transactions, whichever session or process started them. */
-    private final SessionBranches branches;
+    private final SessionXaBranches branches;
 
     private final XAConnection connection;
     /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
-    private CheckedTransactions(CheckSettings settings, ClientLink link, XAConnection connection) throws JMSException {
+    private CheckedTransactions(CheckSettings settings, ResumableConnection link, XAConnection connection) throws JMSException {
         this.settings = settings;
         this.link = link;
         this.branches = link.openSession(false).branches();
@@ -56,14 +56,14 @@ public final class CheckedTransactions implements AutoCloseable {
      * @param checker null for a process that only sends; another process of the group must then have one
      */
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
-        Way way = new Way(EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
-        ClientLink link =
-                ClientLink.connect(way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
+        ConnectTarget way = new ConnectTarget(EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
+        ResumableConnection link =
+                ResumableConnection.connect(way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {
-            link.introduce("");
-            if (link.protocolVersion() < Protocol.BEGINNING_VERSION) {
+            link.handshake("");
+            if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
                 throw JmsErrors.of(
                         ErrorCode.NOT_SUPPORTED,
                         "broker is too old for checked transactions: protocolVersion=" + link.protocolVersion());
@@ -72,7 +72,7 @@ public final class CheckedTransactions implements AutoCloseable {
                     .createXAConnection();
             CheckedTransactions opened = new CheckedTransactions(settings, link, connection);
             if (checker != null) {
-                Questions.listen(connection, settings, checker, opened::decide);
+                CheckRequestListener.listen(connection, settings, checker, opened::decide);
                 connection.start();
             }
             isOpen = true;
@@ -104,7 +104,7 @@ public final class CheckedTransactions implements AutoCloseable {
      */
     public CheckedTransaction prepare(String id, Sending sending) throws JMSException {
         BranchXid xid = BranchXid.of(
-                Inquiry.formatId(settings.askAfterSeconds()),
+                TransactionCheckProtocol.formatId(settings.askAfterSeconds()),
                 CheckSettings.requireShort("id", id).getBytes(StandardCharsets.UTF_8),
                 settings.group().getBytes(StandardCharsets.UTF_8));
         XASession session = take();
@@ -131,7 +131,7 @@ public final class CheckedTransactions implements AutoCloseable {
                     "messages were not sent: id=" + id + " reason=" + e.getMessage(),
                     e);
         } finally {
-            giveBack(session, isPrepared);
+            release(session, isPrepared);
         }
     }
 
@@ -144,7 +144,7 @@ public final class CheckedTransactions implements AutoCloseable {
         return connection.createXASession();
     }
 
-    private void giveBack(XASession session, boolean isSound) throws JMSException {
+    private void release(XASession session, boolean isSound) throws JMSException {
         if (isSound) {
             synchronized (idle) {
                 idle.push(session);

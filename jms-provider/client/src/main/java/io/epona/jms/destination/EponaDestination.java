@@ -2,7 +2,7 @@ package io.epona.jms.destination;
 
 import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.text.Names;
+import io.epona.protocol.text.NameValidator;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import java.io.Serializable;
@@ -47,7 +47,7 @@ public abstract sealed class EponaDestination implements Destination, Referencea
     }
 
     private static String requireName(String name) {
-        String fault = Names.fault(name);
+        String fault = NameValidator.findProblem(name);
         if (fault != null) {
             throw new IllegalArgumentException("destination name " + fault);
         }

@@ -21,6 +21,6 @@ public final class EponaInitialContextFactory implements InitialContextFactory {
      */
     @Override
     public Context getInitialContext(Hashtable<?, ?> environment) throws NamingException {
-        return new EponaContext(Bindings.of(environment), environment);
+        return new ReadOnlyJndiContext(JndiBindings.of(environment), environment);
     }
 }

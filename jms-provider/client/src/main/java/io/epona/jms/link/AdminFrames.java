@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.Frame;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConnectionEncoder;
 import io.epona.protocol.wire.CreateDestinationEncoder;
@@ -34,11 +34,11 @@ final class AdminFrames {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static Frame listDestinations(
-            int request, DestinationKind kind, Administration.Row after, int limit, String pattern) {
+    static OutgoingFrame listDestinations(
+            int request, DestinationKind kind, AdminRequestSender.ListingRow after, int limit, String pattern) {
         byte[] afterName = bytes(after == null ? "" : after.name());
         byte[] names = bytes(pattern);
-        return new Frame(FIXED_LENGTH + afterName.length + names.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + afterName.length + names.length, (buffer, offset, header) -> {
             ListDestinationsEncoder list = new ListDestinationsEncoder().wrapAndApplyHeader(buffer, offset, header);
             list.request(request)
                     .kind(kind)
@@ -50,12 +50,12 @@ final class AdminFrames {
         });
     }
 
-    static Frame listSubscriptions(int request, String topic, Administration.Row after, int limit) {
+    static OutgoingFrame listSubscriptions(int request, String topic, AdminRequestSender.ListingRow after, int limit) {
         byte[] name = bytes(topic);
         byte[] afterClientId = bytes(after == null ? "" : after.clientId());
         byte[] afterName = bytes(after == null ? "" : after.name());
         int length = name.length + afterClientId.length + afterName.length;
-        return new Frame(FIXED_LENGTH + length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + length, (buffer, offset, header) -> {
             ListSubscriptionsEncoder list = new ListSubscriptionsEncoder().wrapAndApplyHeader(buffer, offset, header);
             list.request(request)
                     .maxRows(limit)
@@ -66,24 +66,24 @@ final class AdminFrames {
         });
     }
 
-    static Frame reload(int request) {
-        return new Frame(FIXED_LENGTH, (buffer, offset, header) -> {
+    static OutgoingFrame reload(int request) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             ReloadEncoder reload = new ReloadEncoder().wrapAndApplyHeader(buffer, offset, header);
             return Protocol.HEADER_LENGTH + reload.request(request).encodedLength();
         });
     }
 
-    static Frame stepDown(int request, long term) {
-        return new Frame(FIXED_LENGTH, (buffer, offset, header) -> {
+    static OutgoingFrame stepDown(int request, long term) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             StepDownEncoder stepDown = new StepDownEncoder().wrapAndApplyHeader(buffer, offset, header);
             return Protocol.HEADER_LENGTH + stepDown.request(request).term(term).encodedLength();
         });
     }
 
-    static Frame inspect(int request, String report, String about, long after, int limit) {
+    static OutgoingFrame inspect(int request, String report, String about, long after, int limit) {
         byte[] name = bytes(report);
         byte[] subject = bytes(about);
-        return new Frame(FIXED_LENGTH + name.length + subject.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + name.length + subject.length, (buffer, offset, header) -> {
             InspectEncoder inspect = new InspectEncoder().wrapAndApplyHeader(buffer, offset, header);
             inspect.request(request)
                     .maxRows(limit)
@@ -94,18 +94,18 @@ final class AdminFrames {
         });
     }
 
-    static Frame closeConnection(int request, String connection) {
+    static OutgoingFrame closeConnection(int request, String connection) {
         byte[] id = bytes(connection);
-        return new Frame(FIXED_LENGTH + id.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + id.length, (buffer, offset, header) -> {
             CloseConnectionEncoder close = new CloseConnectionEncoder().wrapAndApplyHeader(buffer, offset, header);
             close.request(request).putConnection(id, 0, id.length);
             return Protocol.HEADER_LENGTH + close.encodedLength();
         });
     }
 
-    static Frame create(int request, DestinationKind kind, String name) {
+    static OutgoingFrame create(int request, DestinationKind kind, String name) {
         byte[] text = bytes(name);
-        return new Frame(FIXED_LENGTH + text.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + text.length, (buffer, offset, header) -> {
             CreateDestinationEncoder create = new CreateDestinationEncoder().wrapAndApplyHeader(buffer, offset, header);
             create.request(request).kind(kind).putName(text, 0, text.length);
             return Protocol.HEADER_LENGTH + create.encodedLength();
@@ -113,14 +113,14 @@ final class AdminFrames {
     }
 
     /** @param changes values by key; a null value removes the property */
-    static Frame setProperties(
+    static OutgoingFrame setProperties(
             int request, DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes) {
         byte[] text = bytes(name);
         int length = FIXED_LENGTH + text.length;
         for (Map.Entry<String, String> change : changes.entrySet()) {
             length += FIXED_LENGTH + bytes(change.getKey()).length + bytes(textOf(change.getValue())).length;
         }
-        return new Frame(length, (buffer, offset, header) -> {
+        return new OutgoingFrame(length, (buffer, offset, header) -> {
             SetPropertiesEncoder set = new SetPropertiesEncoder().wrapAndApplyHeader(buffer, offset, header);
             set.request(request).kind(kind).create((short) (isToBeCreated ? 1 : 0));
             SetPropertiesEncoder.ChangesEncoder group = set.changesCount(changes.size());
@@ -133,20 +133,20 @@ final class AdminFrames {
         });
     }
 
-    static Frame replay(int request, Administration.Past past, Administration.Place place, boolean isToBeForgotten) {
-        byte[] source = bytes(past.source());
-        byte[] selector = bytes(past.selector());
-        byte[] target = bytes(past.target());
-        byte[] name = bytes(past.name());
+    static OutgoingFrame replay(int request, AdminRequestSender.ReplayRange range, AdminRequestSender.QueueCursor cursor, boolean isToBeForgotten) {
+        byte[] source = bytes(range.source());
+        byte[] selector = bytes(range.selector());
+        byte[] target = bytes(range.target());
+        byte[] name = bytes(range.name());
         int length = FIXED_LENGTH + source.length + selector.length + target.length + name.length;
-        return new Frame(length, (buffer, offset, header) -> {
+        return new OutgoingFrame(length, (buffer, offset, header) -> {
             ReplayMessagesEncoder replay = new ReplayMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
             replay.request(request)
-                    .kind(past.kind())
-                    .replay(place.lastMessage())
-                    .afterMessage(place.afterMessage())
-                    .fromMs(past.fromMs())
-                    .toMs(past.toMs())
+                    .kind(range.kind())
+                    .replay(cursor.lastMessage())
+                    .afterMessage(cursor.afterMessage())
+                    .fromMs(range.fromMs())
+                    .toMs(range.toMs())
                     .forget((short) (isToBeForgotten ? 1 : 0))
                     .putSource(source, 0, source.length)
                     .putSelector(selector, 0, selector.length)
@@ -156,10 +156,10 @@ final class AdminFrames {
         });
     }
 
-    static Frame locate(int request, DestinationKind kind, String destination, String messageId, long after) {
+    static OutgoingFrame locate(int request, DestinationKind kind, String destination, String messageId, long after) {
         byte[] name = bytes(destination);
         byte[] id = bytes(messageId);
-        return new Frame(FIXED_LENGTH + name.length + id.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + name.length + id.length, (buffer, offset, header) -> {
             LocateMessageEncoder locate = new LocateMessageEncoder().wrapAndApplyHeader(buffer, offset, header);
             locate.request(request)
                     .kind(kind)
@@ -170,10 +170,10 @@ final class AdminFrames {
         });
     }
 
-    static Frame seek(int request, String clientId, String subscription, long from) {
+    static OutgoingFrame seek(int request, String clientId, String subscription, long from) {
         byte[] client = bytes(clientId);
         byte[] name = bytes(subscription);
-        return new Frame(FIXED_LENGTH + client.length + name.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + client.length + name.length, (buffer, offset, header) -> {
             SeekSubscriptionEncoder seek = new SeekSubscriptionEncoder().wrapAndApplyHeader(buffer, offset, header);
             seek.request(request)
                     .from(from)
@@ -183,19 +183,19 @@ final class AdminFrames {
         });
     }
 
-    static Frame reschedule(
-            int request, Administration.Selection selection, long dueMs, Administration.Place place, int limit) {
+    static OutgoingFrame reschedule(
+            int request, AdminRequestSender.QueueSelection selection, long dueMs, AdminRequestSender.QueueCursor cursor, int limit) {
         byte[] queue = bytes(selection.queue());
         byte[] selector = bytes(selection.selector());
-        return new Frame(FIXED_LENGTH + queue.length + selector.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + queue.length + selector.length, (buffer, offset, header) -> {
             RescheduleMessagesEncoder reschedule =
                     new RescheduleMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
             reschedule
                     .request(request)
                     .maxMessages(limit)
-                    .priority((short) place.priority())
-                    .lastMessage(place.lastMessage())
-                    .afterMessage(place.afterMessage())
+                    .priority((short) cursor.priority())
+                    .lastMessage(cursor.lastMessage())
+                    .afterMessage(cursor.afterMessage())
                     .dueMs(dueMs)
                     .putQueue(queue, 0, queue.length)
                     .putSelector(selector, 0, selector.length);
@@ -203,11 +203,11 @@ final class AdminFrames {
         });
     }
 
-    static Frame createSchedule(
+    static OutgoingFrame createSchedule(
             int request,
             DestinationKind kind,
             String destination,
-            Administration.Appointment appointment,
+            AdminRequestSender.ScheduleTiming appointment,
             String body,
             Map<String, String> properties) {
         byte[] content = bytes(body);
@@ -219,7 +219,7 @@ final class AdminFrames {
         for (Map.Entry<String, String> property : properties.entrySet()) {
             length += FIXED_LENGTH + bytes(property.getKey()).length + bytes(property.getValue()).length;
         }
-        return new Frame(length, (buffer, offset, header) -> {
+        return new OutgoingFrame(length, (buffer, offset, header) -> {
             CreateScheduleEncoder create = new CreateScheduleEncoder().wrapAndApplyHeader(buffer, offset, header);
             create.request(request).kind(kind);
             CreateScheduleEncoder.PropertiesEncoder group = create.propertiesCount(properties.size());
@@ -233,9 +233,9 @@ final class AdminFrames {
         });
     }
 
-    static Frame deleteSchedule(int request, String name) {
+    static OutgoingFrame deleteSchedule(int request, String name) {
         byte[] text = bytes(name);
-        return new Frame(FIXED_LENGTH + text.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + text.length, (buffer, offset, header) -> {
             DeleteScheduleEncoder delete = new DeleteScheduleEncoder().wrapAndApplyHeader(buffer, offset, header);
             delete.request(request).putName(text, 0, text.length);
             return Protocol.HEADER_LENGTH + delete.encodedLength();
@@ -246,26 +246,26 @@ final class AdminFrames {
         return value == null ? "" : value;
     }
 
-    static Frame delete(int request, DestinationKind kind, String name, boolean isForced) {
+    static OutgoingFrame delete(int request, DestinationKind kind, String name, boolean isForced) {
         byte[] text = bytes(name);
-        return new Frame(FIXED_LENGTH + text.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + text.length, (buffer, offset, header) -> {
             DeleteDestinationEncoder delete = new DeleteDestinationEncoder().wrapAndApplyHeader(buffer, offset, header);
             delete.request(request).kind(kind).force((short) (isForced ? 1 : 0)).putName(text, 0, text.length);
             return Protocol.HEADER_LENGTH + delete.encodedLength();
         });
     }
 
-    static Frame purge(
-            int request, Administration.Selection selection, Administration.Place place, int limit, boolean isForced) {
+    static OutgoingFrame purge(
+            int request, AdminRequestSender.QueueSelection selection, AdminRequestSender.QueueCursor cursor, int limit, boolean isForced) {
         byte[] queue = bytes(selection.queue());
         byte[] selector = bytes(selection.selector());
-        return new Frame(FIXED_LENGTH + queue.length + selector.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + queue.length + selector.length, (buffer, offset, header) -> {
             PurgeMessagesEncoder purge = new PurgeMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
             purge.request(request)
                     .maxMessages(limit)
-                    .priority((short) place.priority())
-                    .lastMessage(place.lastMessage())
-                    .afterMessage(place.afterMessage())
+                    .priority((short) cursor.priority())
+                    .lastMessage(cursor.lastMessage())
+                    .afterMessage(cursor.afterMessage())
                     .force((short) (isForced ? 1 : 0))
                     .putQueue(queue, 0, queue.length)
                     .putSelector(selector, 0, selector.length);
@@ -273,18 +273,18 @@ final class AdminFrames {
         });
     }
 
-    static Frame move(
-            int request, Administration.Selection selection, String target, Administration.Place place, int limit) {
+    static OutgoingFrame move(
+            int request, AdminRequestSender.QueueSelection selection, String target, AdminRequestSender.QueueCursor cursor, int limit) {
         byte[] queue = bytes(selection.queue());
         byte[] selector = bytes(selection.selector());
         byte[] to = bytes(target);
-        return new Frame(FIXED_LENGTH + queue.length + selector.length + to.length, (buffer, offset, header) -> {
+        return new OutgoingFrame(FIXED_LENGTH + queue.length + selector.length + to.length, (buffer, offset, header) -> {
             MoveMessagesEncoder move = new MoveMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
             move.request(request)
                     .maxMessages(limit)
-                    .priority((short) place.priority())
-                    .lastMessage(place.lastMessage())
-                    .afterMessage(place.afterMessage())
+                    .priority((short) cursor.priority())
+                    .lastMessage(cursor.lastMessage())
+                    .afterMessage(cursor.afterMessage())
                     .putQueue(queue, 0, queue.length)
                     .putSelector(selector, 0, selector.length)
                     .putTarget(to, 0, to.length);

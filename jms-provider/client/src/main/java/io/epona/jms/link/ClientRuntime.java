@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.SharedBranches;
+import io.epona.jms.branch.XaParticipantRegistry;
 
 /**
  * The resources that connections share: the event loop and sockets, which exist while a connection needs them, and the
@@ -10,14 +10,14 @@ public final class ClientRuntime {
     /** The default runtime of the process. */
     public static final ClientRuntime SHARED = new ClientRuntime();
 
-    private final SharedLoop loop = new SharedLoop();
-    private final SharedBranches branches = new SharedBranches();
+    private final SharedEventLoop loop = new SharedEventLoop();
+    private final XaParticipantRegistry branches = new XaParticipantRegistry();
 
-    SharedLoop loop() {
+    SharedEventLoop loop() {
         return loop;
     }
 
-    SharedBranches branches() {
+    XaParticipantRegistry branches() {
         return branches;
     }
 }

@@ -1,27 +1,27 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.BranchLink;
-import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.branch.XaSessionTransport;
+import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.receive.Acknowledgements;
-import io.epona.jms.receive.Browsing;
+import io.epona.jms.receive.AcknowledgementBatcher;
+import io.epona.jms.receive.BrowseRequestSender;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ConsumerFlow;
+import io.epona.jms.receive.ConsumerFlowControl;
 import io.epona.jms.receive.ConsumerLifecycle;
-import io.epona.jms.receive.ConsumerOpening;
-import io.epona.jms.receive.Consumers;
-import io.epona.jms.receive.Delivery;
-import io.epona.jms.receive.Frames;
-import io.epona.jms.receive.Loading;
-import io.epona.jms.receive.Receiving;
-import io.epona.jms.send.Sends;
-import io.epona.jms.send.Transaction;
-import io.epona.jms.session.CloseLimit;
-import io.epona.jms.session.Failure;
-import io.epona.jms.session.Frame;
+import io.epona.jms.receive.ConsumerOpener;
+import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.SessionRequestFrames;
+import io.epona.jms.receive.ServerSessionLoader;
+import io.epona.jms.receive.SessionReceiver;
+import io.epona.jms.send.SendWindow;
+import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.SessionRequests;
+import io.epona.jms.session.PendingRequests;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.function.IntFunction;
@@ -30,55 +30,55 @@ import java.util.function.IntFunction;
  * The protocol side of a JMS session: owns its sender, consumers, transaction and XA branches, and closes them. It
  * survives reconnects. Any thread; blocking methods are marked, and wait through an outage.
  */
-public final class ClientSession implements SessionBranches.Owner {
-    private static final Failure CLOSED = new Failure(ErrorCode.CLOSED, "session is closed");
+public final class ClientSession implements SessionXaBranches.Owner {
+    private static final ClientFailure CLOSED = new ClientFailure(ErrorCode.CLOSED, "session is closed");
 
-    private final BranchLink link;
+    private final XaSessionTransport link;
     private final long producerId;
     private final SessionMonitor monitor;
     private final SessionContext context;
-    private final SessionRequests requests;
-    private final Acknowledgements acknowledgements;
-    private final Transaction transaction;
-    private final ConsumerFlow flow;
-    private final Receiving receiving;
+    private final PendingRequests requests;
+    private final AcknowledgementBatcher acknowledgements;
+    private final LocalTransactionState transaction;
+    private final ConsumerFlowControl flow;
+    private final SessionReceiver receiving;
     private final TransactionControl transactions;
     private final SessionSender sender;
-    private final SessionBranches branches;
-    private final SessionRequests.Request openRequest;
-    private final SessionEvents events;
-    private final Browsing browsing;
-    private final Administration administration;
-    private final Loading loading;
+    private final SessionXaBranches branches;
+    private final PendingRequests.Request openRequest;
+    private final SessionEventHandler events;
+    private final BrowseRequestSender browsing;
+    private final AdminRequestSender administration;
+    private final ServerSessionLoader loader;
     /** Guarded by the monitor. */
-    private boolean isCloseDue;
+    private boolean isCloseDeferred;
 
     private boolean isEnded;
 
-    ClientSession(BranchLink link, SessionContext context, long producerId, boolean isTransacted) {
+    ClientSession(XaSessionTransport link, SessionContext context, long producerId, boolean isTransacted) {
         this.link = link;
         this.producerId = producerId;
         this.context = context;
         int number = context.number();
         monitor = context.monitor();
-        Sends sends = new Sends(context);
-        requests = new SessionRequests(context, () -> link.addRequest(number));
-        Consumers consumers = new Consumers(context.writer());
-        acknowledgements = new Acknowledgements(context, consumers);
-        transaction = new Transaction(sends, consumers);
-        flow = new ConsumerFlow(context.writer(), consumers.fence());
-        ConsumerOpening consumerOpening = new ConsumerOpening(context, consumers, flow, requests, link::report);
-        branches = new SessionBranches(context, this, link, sends, consumers, acknowledgements, requests);
-        SessionOpening opening = new SessionOpening(
+        SendWindow sends = new SendWindow(context);
+        requests = new PendingRequests(context, () -> link.addRequest(number));
+        SessionConsumerSet consumers = new SessionConsumerSet(context.writer());
+        acknowledgements = new AcknowledgementBatcher(context, consumers);
+        transaction = new LocalTransactionState(sends, consumers);
+        flow = new ConsumerFlowControl(context.writer(), consumers.fence());
+        ConsumerOpener consumerOpening = new ConsumerOpener(context, consumers, flow, requests, link::report);
+        branches = new SessionXaBranches(context, this, link, sends, consumers, acknowledgements, requests);
+        SessionOpener opening = new SessionOpener(
                 context, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
-        receiving = new Receiving(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
+        receiving = new SessionReceiver(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
         transactions = new TransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
         sender = new SessionSender(context, this, link, sends, branches, transactions);
-        browsing = new Browsing(context, requests);
-        administration = new Administration(context, requests, link);
-        loading = new Loading(context, link, requests, receiving, flow);
+        browsing = new BrowseRequestSender(context, requests);
+        administration = new AdminRequestSender(context, requests, link);
+        loader = new ServerSessionLoader(context, link, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
-        events = new SessionEvents(context, openRequest.number(), producerId, sends, requests, opening);
+        events = new SessionEventHandler(context, openRequest.number(), producerId, sends, requests, opening);
     }
 
     public SessionMonitor monitor() {
@@ -97,50 +97,50 @@ public final class ClientSession implements SessionBranches.Owner {
         return receiving.lifecycle();
     }
 
-    public Receiving receiving() {
+    public SessionReceiver receiving() {
         return receiving;
     }
 
     /**
-     * Peeks at the delivery that {@link Receiving#next} would return, without consuming it; null if there is none. Lock
+     * Peeks at the delivery that {@link SessionReceiver#next} would return, without consuming it; null if there is none. Lock
      * held.
      *
      * @throws JMSException if the connection has failed permanently
      */
-    public Delivery upcoming(ClientConsumer consumer) throws JMSException {
+    public InboundDelivery peekDelivery(ClientConsumer consumer) throws JMSException {
         assert monitor.isHeld();
         monitor.checkAlive();
-        boolean isThere = flow.mayShow(consumer) && consumer.deliveries().hasWaiting();
-        return isThere ? consumer.deliveries().firstWaiting(1).get(0) : null;
+        boolean isThere = flow.mayDeliver(consumer) && consumer.deliveries().hasPrefetched();
+        return isThere ? consumer.deliveries().firstPrefetched(1).get(0) : null;
     }
 
-    public SessionBranches branches() {
+    public SessionXaBranches branches() {
         return branches;
     }
 
-    public Browsing browsing() {
+    public BrowseRequestSender browsing() {
         return browsing;
     }
 
-    public Administration administration() {
+    public AdminRequestSender administration() {
         return administration;
     }
 
     /** Loads a connection consumer's messages into server sessions. */
-    public Loading loading() {
-        return loading;
+    public ServerSessionLoader loader() {
+        return loader;
     }
 
     /** Returns the deadline for a close that starts now. */
-    public CloseLimit closeLimit() {
-        return link.closeLimit();
+    public CloseDeadline closeDeadline() {
+        return link.closeDeadline();
     }
 
     int number() {
         return context.number();
     }
 
-    SessionEvents events() {
+    SessionEventHandler events() {
         return events;
     }
 
@@ -154,7 +154,7 @@ public final class ClientSession implements SessionBranches.Owner {
         monitor.lock();
         try {
             requests.await(openRequest, "open session");
-            openRequest.throwIfRefused();
+            openRequest.throwIfRejected();
         } finally {
             monitor.unlock();
         }
@@ -168,12 +168,12 @@ public final class ClientSession implements SessionBranches.Owner {
      * @param isConnectionClosing whether the connection is closed next
      * @throws JMSException if acknowledgements were not confirmed in time, so that messages may be redelivered
      */
-    public void close(CloseLimit limit, boolean isConnectionClosing) throws JMSException {
+    public void close(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
         monitor.lock();
         try {
             if (!monitor.hasFailed() && link.sharedBranches().involves(branches)) {
                 // The transaction manager still needs this session to complete its XA branches.
-                isCloseDue = true;
+                isCloseDeferred = true;
                 consumers().beginCloseAll();
                 return;
             }
@@ -184,10 +184,10 @@ public final class ClientSession implements SessionBranches.Owner {
     }
 
     /** During a close, fails the calls that wait for the broker if the outage has outlasted the close deadline. */
-    public void endLostCalls() {
+    public void failCallsAfterOutage() {
         monitor.lock();
         try {
-            if (monitor.isOutOfTime(link.closeLimit())) {
+            if (monitor.isOutOfTime(link.closeDeadline())) {
                 monitor.close(CLOSED);
             }
         } finally {
@@ -195,7 +195,7 @@ public final class ClientSession implements SessionBranches.Owner {
         }
     }
 
-    private void end(CloseLimit limit, boolean isConnectionClosing) throws JMSException {
+    private void end(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
         boolean isConfirmed = true;
         monitor.lock();
         try {
@@ -217,20 +217,20 @@ public final class ClientSession implements SessionBranches.Owner {
         }
     }
 
-    private void endAtBroker(CloseLimit limit, boolean isConnectionClosing) {
-        SessionRequests.Request last = null;
+    private void endAtBroker(CloseDeadline limit, boolean isConnectionClosing) {
+        PendingRequests.Request last = null;
         if (!transaction.isEmpty() && (context.phase().isLinked() || !isConnectionClosing)) {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
             last = requests.begin(
-                    number -> Frames.closeSession(number, context.number()), () -> link.remove(context.number()));
+                    number -> SessionRequestFrames.closeSession(number, context.number()), () -> link.remove(context.number()));
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
             // While disconnected there is no need to wait: the response would change nothing.
-            SessionRequests.Request awaited = last;
-            monitor.awaitAnswer(() -> awaited.isAnswered() || !context.phase().isOnLink(), limit, "sessionClose");
+            PendingRequests.Request awaited = last;
+            monitor.awaitAnswer(() -> awaited.isComplete() || !context.phase().isOnLink(), limit, "sessionClose");
         }
         if (isConnectionClosing || monitor.hasFailed()) {
             link.remove(context.number());
@@ -238,17 +238,17 @@ public final class ClientSession implements SessionBranches.Owner {
     }
 
     /** Sends a request that concerns the connection, not this session. Blocks until the response arrives. */
-    SessionRequests.Request ask(IntFunction<Frame> frame, String what) throws JMSException {
+    PendingRequests.Request request(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
         monitor.lock();
         try {
-            return requests.ask(frame, what);
+            return requests.call(frame, what);
         } finally {
             monitor.unlock();
         }
     }
 
     /** Called when the connection has failed permanently or is closed. Event loop. */
-    void fail(Failure reason) {
+    void fail(ClientFailure reason) {
         monitor.lock();
         try {
             branches.abandon();
@@ -267,13 +267,13 @@ public final class ClientSession implements SessionBranches.Owner {
     }
 
     /** Whether the session's close is deferred until its XA branches complete. */
-    boolean isCloseDue() {
-        return isCloseDue && !isEnded;
+    boolean isCloseDeferred() {
+        return isCloseDeferred && !isEnded;
     }
 
     @Override
-    public void offer() {
-        receiving.offer();
+    public void wakeConsumers() {
+        receiving.wakeConsumers();
     }
 
     @Override
@@ -282,11 +282,11 @@ public final class ClientSession implements SessionBranches.Owner {
     }
 
     @Override
-    public void onBranchOver(boolean isUndone) throws JMSException {
+    public void onBranchCompleted(boolean isUndone) throws JMSException {
         boolean isToEnd;
         monitor.lock();
         try {
-            isToEnd = isCloseDue && !isEnded && !link.sharedBranches().involves(branches);
+            isToEnd = isCloseDeferred && !isEnded && !link.sharedBranches().involves(branches);
             // Requeued messages must be delivered before prefetched ones, so those are returned too.
             boolean isIdle = !isToEnd && !isEnded && !branches.work().isActive() && transaction.isEmpty();
             if (isUndone && isIdle && consumers().hasConsumers()) {
@@ -296,7 +296,7 @@ public final class ClientSession implements SessionBranches.Owner {
             monitor.unlock();
         }
         if (isToEnd) {
-            end(link.closeLimit(), false);
+            end(link.closeDeadline(), false);
         }
     }
 
@@ -304,13 +304,13 @@ public final class ClientSession implements SessionBranches.Owner {
     public void unsubscribe(String subscription) throws JMSException {
         monitor.lock();
         try {
-            SessionRequests.Request request = requests.ask(
-                    number -> Frames.unsubscribe(number, subscription), "unsubscribe subscription=" + subscription);
-            Failure refusal = request.refusal();
+            PendingRequests.Request request = requests.call(
+                    number -> SessionRequestFrames.unsubscribe(number, subscription), "unsubscribe subscription=" + subscription);
+            ClientFailure refusal = request.rejection();
             boolean wasDoneBefore =
                     request.isRepeated() && refusal != null && refusal.code() == ErrorCode.NO_SUCH_SUBSCRIPTION;
             if (!wasDoneBefore) {
-                request.throwIfRefused();
+                request.throwIfRejected();
             }
         } finally {
             monitor.unlock();

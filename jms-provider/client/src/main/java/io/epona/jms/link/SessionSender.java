@@ -1,12 +1,12 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.BranchWorkLog;
-import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.branch.XaWorkLog;
+import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.receive.SessionLink;
-import io.epona.jms.send.Sends;
-import io.epona.jms.session.Bytes;
-import io.epona.jms.session.Failure;
+import io.epona.jms.receive.SessionTransport;
+import io.epona.jms.send.SendWindow;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ClientFailure;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
 import jakarta.jms.JMSException;
@@ -17,21 +17,21 @@ import jakarta.jms.JMSException;
  */
 public final class SessionSender {
     private final SessionContext context;
-    private final SessionBranches.Owner session;
-    private final SessionLink link;
-    private final Sends sends;
-    private final SessionBranches branches;
+    private final SessionXaBranches.Owner session;
+    private final SessionTransport link;
+    private final SendWindow sends;
+    private final SessionXaBranches branches;
     private final TransactionControl transactions;
     private final SessionMonitor monitor;
-    private final BranchWorkLog branchWork;
+    private final XaWorkLog branchWork;
     private final boolean isTransacted;
 
     SessionSender(
             SessionContext context,
-            SessionBranches.Owner session,
-            SessionLink link,
-            Sends sends,
-            SessionBranches branches,
+            SessionXaBranches.Owner session,
+            SessionTransport link,
+            SendWindow sends,
+            SessionXaBranches branches,
             TransactionControl transactions) {
         this.context = context;
         this.session = session;
@@ -51,7 +51,7 @@ public final class SessionSender {
      * @param isAwaited whether the caller waits for the outcome next, if there is one
      * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
      */
-    public long send(Bytes message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
+    public long send(EncodedMessageSlice message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
             throws JMSException {
         monitor.lock();
         try {
@@ -64,7 +64,7 @@ public final class SessionSender {
             }
             // Check again after the wait: the broker drops a connection that sends on a closed session.
             session.checkNotEnded();
-            branches.checkNotStranded();
+            branches.checkBranchNotEnded();
             if (branchWork.isActive()) {
                 branchWork.send(message);
                 return 0;
@@ -76,7 +76,7 @@ public final class SessionSender {
                 return 0;
             } else if (isPersistent
                     || !context.phase().isLinked()
-                    || (link.checksSends() || sends.isWatched()) && sends.isFirstTo(destination)) {
+                    || (link.checksSends() || sends.isRejectionAnnounced()) && sends.isFirstTo(destination)) {
                 return sends.sendConfirmed(message, isAwaited);
             }
             sends.sendUnconfirmed(message);
@@ -90,7 +90,7 @@ public final class SessionSender {
     public void awaitSent(long sequence, String destination) throws JMSException {
         monitor.lock();
         try {
-            Failure refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
+            ClientFailure refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
             if (refusal != null) {
                 throw refusal.toException();
             }
@@ -108,7 +108,7 @@ public final class SessionSender {
     /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
     public JMSException takeRejection(long sequence) {
         assert monitor.isHeld();
-        Failure rejection = sends.log().takeRejection(sequence);
+        ClientFailure rejection = sends.log().takeRejection(sequence);
         return rejection == null ? null : rejection.toException();
     }
 }

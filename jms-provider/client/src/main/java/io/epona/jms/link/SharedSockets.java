@@ -15,7 +15,7 @@ import java.util.function.Function;
  * then take one write and one read. Event loop only.
  */
 final class SharedSockets {
-    private final Map<Place, Deque<FrameLink>> links = new HashMap<>();
+    private final Map<SocketKey, Deque<FrameLink>> links = new HashMap<>();
 
     /**
      * An endpoint; sockets with equal endpoints are interchangeable.
@@ -23,11 +23,11 @@ final class SharedSockets {
      * @param tls the key and trust material; null without TLS
      * @param host the name that the certificate was verified against; null without TLS
      */
-    record Place(InetSocketAddress address, ClientTls tls, String host) {}
+    record SocketKey(InetSocketAddress address, ClientTls tls, String host) {}
 
     /** Registers a link whose handshake has completed with a broker that supports socket sharing. */
-    void add(Place place, FrameLink link) {
-        links.computeIfAbsent(place, unused -> new ArrayDeque<>()).push(link);
+    void add(SocketKey key, FrameLink link) {
+        links.computeIfAbsent(key, unused -> new ArrayDeque<>()).push(link);
     }
 
     void remove(FrameLink link) {
@@ -40,8 +40,8 @@ final class SharedSockets {
      * @param limit the maximum number of links per socket
      * @return false if a new socket is needed
      */
-    boolean open(Place place, int limit, Function<FrameLink, FrameListener> listeners) {
-        Deque<FrameLink> ofPlace = links.get(place);
-        return ofPlace != null && ofPlace.peek().openBeside(limit, listeners);
+    boolean open(SocketKey key, int limit, Function<FrameLink, FrameListener> listeners) {
+        Deque<FrameLink> ofPlace = links.get(key);
+        return ofPlace != null && ofPlace.peek().openOnSameSocket(limit, listeners);
     }
 }

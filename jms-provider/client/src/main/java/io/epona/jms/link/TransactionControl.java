@@ -1,16 +1,16 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.SessionBranches;
+import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerRecovery;
-import io.epona.jms.receive.Delivery;
-import io.epona.jms.receive.Receiving;
-import io.epona.jms.send.Sends;
-import io.epona.jms.send.Transaction;
-import io.epona.jms.session.Failure;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.SessionReceiver;
+import io.epona.jms.send.SendWindow;
+import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.session.ClientFailure;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.SessionRequests;
+import io.epona.jms.session.PendingRequests;
 import jakarta.jms.JMSException;
 import java.util.function.Function;
 
@@ -20,22 +20,22 @@ import java.util.function.Function;
  */
 public final class TransactionControl {
     private final SessionContext context;
-    private final SessionBranches.Owner session;
-    private final Sends sends;
-    private final Transaction transaction;
-    private final SessionRequests requests;
-    private final Receiving receiving;
+    private final SessionXaBranches.Owner session;
+    private final SendWindow sends;
+    private final LocalTransactionState transaction;
+    private final PendingRequests requests;
+    private final SessionReceiver receiving;
     private final boolean isTransacted;
     private final SessionMonitor monitor;
     private final ConsumerRecovery recovery;
 
     TransactionControl(
             SessionContext context,
-            SessionBranches.Owner session,
-            Sends sends,
-            Transaction transaction,
-            SessionRequests requests,
-            Receiving receiving,
+            SessionXaBranches.Owner session,
+            SendWindow sends,
+            LocalTransactionState transaction,
+            PendingRequests requests,
+            SessionReceiver receiving,
             boolean isTransacted) {
         this.context = context;
         this.session = session;
@@ -54,12 +54,12 @@ public final class TransactionControl {
 
     /** Whether the current transaction can no longer commit. Lock held. */
     boolean isRollbackOnly() {
-        return transaction.doom() != null;
+        return transaction.rollbackCause() != null;
     }
 
     /** Waits for a commit whose caller was interrupted or timed out, and throws if it was rejected. Lock held. */
     void checkLastCommit() throws JMSException {
-        throwIfRejected(transaction.awaitSettled(), Transaction::rolledBack);
+        throwIfRejected(transaction.awaitSettled(), LocalTransactionState::rolledBack);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class TransactionControl {
      * @throws jakarta.jms.TransactionRolledBackException if the transaction was rolled back
      */
     public void commit() throws JMSException {
-        commit("commit", Transaction::rolledBack);
+        commit("commit", LocalTransactionState::rolledBack);
     }
 
     /**
@@ -80,18 +80,18 @@ public final class TransactionControl {
      *     acknowledged, and the remaining messages are redelivered
      */
     public void acknowledge() throws JMSException {
-        commit("acknowledge", reason -> Transaction.taken());
+        commit("acknowledge", reason -> LocalTransactionState.lostToOtherConsumer());
     }
 
-    private void commit(String what, Function<Failure, JMSException> rejection) throws JMSException {
+    private void commit(String what, Function<ClientFailure, JMSException> rejection) throws JMSException {
         monitor.lock();
         try {
             session.checkNotEnded();
             throwIfRejected(transaction.awaitSettled(), rejection);
-            monitor.await(this::canCommit, context.answer(what));
+            monitor.await(this::canCommit, context.responseWait(what));
             // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
             session.checkNotEnded();
-            throwIfRejected(transaction.doom(), rejection);
+            throwIfRejected(transaction.rollbackCause(), rejection);
             if (!transaction.isEmpty()) {
                 transaction.commit();
                 throwIfRejected(transaction.awaitSettled(), rejection);
@@ -104,11 +104,11 @@ public final class TransactionControl {
 
     /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
     private boolean canCommit() {
-        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isOver();
+        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isFailedOrClosed();
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(Failure reason, Function<Failure, JMSException> rejection) throws JMSException {
+    private void throwIfRejected(ClientFailure reason, Function<ClientFailure, JMSException> rejection) throws JMSException {
         if (reason != null) {
             recoverAll();
             throw rejection.apply(reason);
@@ -120,11 +120,11 @@ public final class TransactionControl {
      *
      * @throws JMSException if the message went to another consumer while the connection was lost
      */
-    public void acknowledgeOnly(ClientConsumer consumer, Delivery delivery) throws JMSException {
+    public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
         monitor.lock();
         try {
             session.checkNotEnded();
-            monitor.await(context.phase()::isLinked, context.answer("acknowledge"));
+            monitor.await(context.phase()::isLinked, context.responseWait("acknowledge"));
             session.checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
@@ -132,7 +132,7 @@ public final class TransactionControl {
                 session.forgetSettled();
             }
             if (isTaken) {
-                throw Transaction.taken();
+                throw LocalTransactionState.lostToOtherConsumer();
             }
         } finally {
             monitor.unlock();
@@ -156,7 +156,7 @@ public final class TransactionControl {
      * Blocks until the broker has requeued the prefetched messages too, so that they do not overtake messages that
      * another session has requeued.
      */
-    public void returnAhead() throws JMSException {
+    public void returnPrefetched() throws JMSException {
         monitor.lock();
         try {
             session.checkNotEnded();
@@ -167,12 +167,12 @@ public final class TransactionControl {
     }
 
     void recoverAll() throws JMSException {
-        SessionRequests.Request request = beginRecovery();
+        PendingRequests.Request request = beginRecovery();
         requests.await(request, "recover");
-        request.throwIfRefused();
+        request.throwIfRejected();
     }
 
-    SessionRequests.Request beginRecovery() {
+    PendingRequests.Request beginRecovery() {
         recovery.beginRecovery();
         transaction.reset();
         return requests.begin(recovery::recoverFrame, () -> recovery.endRecovery(isTransacted));

@@ -16,7 +16,7 @@ import java.util.Arrays;
  */
 final class DestinationCache {
     private DestinationKind lastKind = DestinationKind.NONE;
-    private byte[] lastName = Slice.EMPTY.array();
+    private byte[] lastName = ByteArraySlice.EMPTY.array();
     private EponaDestination last;
 
     /**
@@ -24,7 +24,7 @@ final class DestinationCache {
      *
      * @throws IllegalArgumentException if the name is not valid
      */
-    EponaDestination decode(DestinationKind kind, Slice name) throws JMSException {
+    EponaDestination decode(DestinationKind kind, ByteArraySlice name) throws JMSException {
         if (kind != lastKind || !hasLastName(name)) {
             last = create(kind, name);
             lastKind = kind;
@@ -33,7 +33,7 @@ final class DestinationCache {
         return last;
     }
 
-    private boolean hasLastName(Slice name) {
+    private boolean hasLastName(ByteArraySlice name) {
         int end = name.offset() + name.length();
         return Arrays.equals(name.array(), name.offset(), end, lastName, 0, lastName.length);
     }
@@ -50,7 +50,7 @@ final class DestinationCache {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 
-    private static EponaDestination create(DestinationKind kind, Slice name) throws JMSException {
+    private static EponaDestination create(DestinationKind kind, ByteArraySlice name) throws JMSException {
         return switch (kind) {
             case NONE -> null;
             case QUEUE -> queue(name.text());

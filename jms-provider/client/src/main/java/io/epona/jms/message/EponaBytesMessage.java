@@ -221,7 +221,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     @Override
     public void writeObject(Object value) throws JMSException {
         Objects.requireNonNull(value, "value");
-        switch (ValueBits.kindOf(value)) {
+        switch (TypedValueCodec.kindOf(value)) {
             case BOOLEAN -> writeBoolean((Boolean) value);
             case BYTE -> writeByte((Byte) value);
             case SHORT -> writeShort((Short) value);
@@ -292,12 +292,12 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     }
 
     @Override
-    void encodeBody(WireWriter out) throws JMSException {
-        out.putData(content == null ? Slice.EMPTY : new Slice(content.byteArray(), content.wrapAdjustment(), length));
+    void encodeBody(MessageFieldWriter out) throws JMSException {
+        out.putData(content == null ? ByteArraySlice.EMPTY : new ByteArraySlice(content.byteArray(), content.wrapAdjustment(), length));
     }
 
     @Override
-    void receiveBody(Slice body) {
+    void receiveBody(ByteArraySlice body) {
         if (body != null) {
             content = new NioBuffer();
             content.wrap(body.array(), body.offset(), body.length());

@@ -11,7 +11,7 @@ import java.util.Map;
 /** A message whose body is a map of names to values. Not thread-safe. */
 public final class EponaMapMessage extends EponaMessage implements MapMessage {
     /** The received body until it is decoded; otherwise null. */
-    private Slice encoded;
+    private ByteArraySlice encoded;
 
     private Map<String, Object> values = new LinkedHashMap<>();
 
@@ -65,12 +65,12 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
     @Override
     public byte[] getBytes(String name) throws JMSException {
         return (byte[])
-                ValueConversion.isolated(ValueConversion.toBytes(decoded().get(name)));
+                ValueConversion.defensiveCopy(ValueConversion.toBytes(decoded().get(name)));
     }
 
     @Override
     public Object getObject(String name) throws JMSException {
-        return ValueConversion.isolated(decoded().get(name));
+        return ValueConversion.defensiveCopy(decoded().get(name));
     }
 
     @Override
@@ -130,12 +130,12 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     @Override
     public void setBytes(String name, byte[] value) throws JMSException {
-        put(name, ValueConversion.isolated(value));
+        put(name, ValueConversion.defensiveCopy(value));
     }
 
     @Override
     public void setBytes(String name, byte[] value, int offset, int length) throws JMSException {
-        put(name, value == null ? null : new Slice(value, offset, length).copy());
+        put(name, value == null ? null : new ByteArraySlice(value, offset, length).copy());
     }
 
     @Override
@@ -153,7 +153,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     private Map<String, Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new ValuesReader(encoded).named();
+            values = new TypedValuesReader(encoded).named();
             encoded = null;
         }
         return values;
@@ -167,7 +167,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
             throw notAssignable(bodyType);
         }
         Map<String, Object> copy = new LinkedHashMap<>(values);
-        copy.replaceAll((name, value) -> ValueConversion.isolated(value));
+        copy.replaceAll((name, value) -> ValueConversion.defensiveCopy(value));
         return bodyType.cast(copy);
     }
 
@@ -188,7 +188,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
     }
 
     @Override
-    void encodeBody(WireWriter out) throws JMSException {
+    void encodeBody(MessageFieldWriter out) throws JMSException {
         if (encoded != null) {
             out.putData(encoded);
         } else {
@@ -197,7 +197,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
     }
 
     @Override
-    void receiveBody(Slice body) {
+    void receiveBody(ByteArraySlice body) {
         encoded = body == null || body.isEmpty() ? null : body;
     }
 

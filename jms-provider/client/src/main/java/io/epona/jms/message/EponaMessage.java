@@ -100,12 +100,12 @@ public sealed class EponaMessage implements Message
     public final byte[] getJMSCorrelationIDAsBytes() {
         return correlationId instanceof String text
                 ? Utf8.encode(text)
-                : (byte[]) ValueConversion.isolated(correlationId);
+                : (byte[]) ValueConversion.defensiveCopy(correlationId);
     }
 
     @Override
     public final void setJMSCorrelationIDAsBytes(byte[] newCorrelationId) {
-        correlationId = ValueConversion.isolated(newCorrelationId);
+        correlationId = ValueConversion.defensiveCopy(newCorrelationId);
     }
 
     final boolean hasCorrelationId() {
@@ -359,7 +359,7 @@ public sealed class EponaMessage implements Message
      *
      * @param encodedBody null if the message has no body
      */
-    final void receive(Slice encodedProperties, Slice encodedBody, int count) {
+    final void receive(ByteArraySlice encodedProperties, ByteArraySlice encodedBody, int count) {
         properties.receive(encodedProperties, count);
         deliveryCount = count;
         isRedelivered = count > 1;
@@ -382,12 +382,12 @@ public sealed class EponaMessage implements Message
     }
 
     /** Writes one data field. */
-    void encodeBody(WireWriter out) throws JMSException {
-        out.putData(Slice.EMPTY);
+    void encodeBody(MessageFieldWriter out) throws JMSException {
+        out.putData(ByteArraySlice.EMPTY);
     }
 
     /** Takes the encoded body of a received message, null if it has none. */
-    void receiveBody(Slice body) {}
+    void receiveBody(ByteArraySlice body) {}
 
     /** Resets the body to that of a new message. */
     void dropBody() {}

@@ -13,20 +13,20 @@ import java.io.Serializable;
  * A message whose body is a serialized object, or null. Not thread-safe.
  *
  * <p>The object is serialized when it is set, so later changes to it do not affect the message, and each {@link
- * #getObject} returns a new copy. A received object is deserialized only if the decoder's {@link ObjectFilter} allows
+ * #getObject} returns a new copy. A received object is deserialized only if the decoder's {@link DeserializationFilter} allows
  * all its classes; an object that was set in this process is not filtered.
  */
 public final class EponaObjectMessage extends EponaMessage implements ObjectMessage {
     /** Null if there is no object. */
-    private Slice serialised;
+    private ByteArraySlice serialised;
 
     /** Null if the object was set in this process. */
-    private ObjectFilter filter;
+    private DeserializationFilter filter;
 
     EponaObjectMessage() {}
 
     /** Creates a message for the decoder to fill. */
-    EponaObjectMessage(ObjectFilter filter) {
+    EponaObjectMessage(DeserializationFilter filter) {
         this.filter = filter;
     }
 
@@ -38,7 +38,7 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
         serialised = object == null ? null : serialise(object);
     }
 
-    private static Slice serialise(Serializable object) throws JMSException {
+    private static ByteArraySlice serialise(Serializable object) throws JMSException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(object);
@@ -47,7 +47,7 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
             throw MessageErrors.invalid(
                     "object cannot be serialised: class=" + object.getClass().getName() + " cause=" + e, e);
         }
-        return Slice.of(bytes.toByteArray());
+        return ByteArraySlice.of(bytes.toByteArray());
     }
 
     /** @throws jakarta.jms.MessageFormatException if the filter rejects a class, or deserialization fails */
@@ -56,8 +56,8 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
         if (serialised == null) {
             return null;
         }
-        ObjectFilter.Check check = filter == null ? null : filter.check(serialised.length());
-        try (ObjectReader in = new ObjectReader(bytes(), check)) {
+        DeserializationFilter.Check check = filter == null ? null : filter.check(serialised.length());
+        try (ContextLoaderObjectInputStream in = new ContextLoaderObjectInputStream(bytes(), check)) {
             return (Serializable) in.readObject();
         } catch (IOException
                 | ClassNotFoundException
@@ -112,12 +112,12 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
     }
 
     @Override
-    void encodeBody(WireWriter out) throws JMSException {
-        out.putData(serialised == null ? Slice.EMPTY : serialised);
+    void encodeBody(MessageFieldWriter out) throws JMSException {
+        out.putData(serialised == null ? ByteArraySlice.EMPTY : serialised);
     }
 
     @Override
-    void receiveBody(Slice body) {
+    void receiveBody(ByteArraySlice body) {
         serialised = body;
     }
 

@@ -16,7 +16,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     private static final int NO_PIECE = -1;
 
     /** The received body until it is decoded; otherwise null. */
-    private Slice encoded;
+    private ByteArraySlice encoded;
 
     private List<Object> values = new ArrayList<>();
     private boolean isReadable;
@@ -92,7 +92,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public Object readObject() throws JMSException {
-        Object value = ValueConversion.isolated(next());
+        Object value = ValueConversion.defensiveCopy(next());
         position++;
         return value;
     }
@@ -137,7 +137,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     private List<Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new ValuesReader(encoded).unnamed();
+            values = new TypedValuesReader(encoded).unnamed();
             encoded = null;
         }
         return values;
@@ -190,12 +190,12 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public void writeBytes(byte[] value) throws JMSException {
-        write(ValueConversion.isolated(value));
+        write(ValueConversion.defensiveCopy(value));
     }
 
     @Override
     public void writeBytes(byte[] value, int offset, int length) throws JMSException {
-        write(value == null ? null : new Slice(value, offset, length).copy());
+        write(value == null ? null : new ByteArraySlice(value, offset, length).copy());
     }
 
     @Override
@@ -240,7 +240,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     }
 
     @Override
-    void encodeBody(WireWriter out) throws JMSException {
+    void encodeBody(MessageFieldWriter out) throws JMSException {
         if (encoded != null) {
             out.putData(encoded);
         } else {
@@ -249,7 +249,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     }
 
     @Override
-    void receiveBody(Slice body) {
+    void receiveBody(ByteArraySlice body) {
         encoded = body == null || body.isEmpty() ? null : body;
         reset();
     }

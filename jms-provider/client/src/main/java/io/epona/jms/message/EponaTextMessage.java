@@ -7,7 +7,7 @@ import jakarta.jms.TextMessage;
 /** A message whose body is text, or null. Not thread-safe. */
 public final class EponaTextMessage extends EponaMessage implements TextMessage {
     /** The received body until it is decoded; otherwise null. */
-    private Slice encoded;
+    private ByteArraySlice encoded;
 
     private String text;
 
@@ -58,18 +58,18 @@ public final class EponaTextMessage extends EponaMessage implements TextMessage 
     }
 
     @Override
-    void encodeBody(WireWriter out) throws JMSException {
+    void encodeBody(MessageFieldWriter out) throws JMSException {
         if (encoded != null) {
             out.putData(encoded);
         } else if (text != null) {
             out.putText(text);
         } else {
-            out.putData(Slice.EMPTY);
+            out.putData(ByteArraySlice.EMPTY);
         }
     }
 
     @Override
-    void receiveBody(Slice body) {
+    void receiveBody(ByteArraySlice body) {
         encoded = body;
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 /** The properties of one message. Those of a received message are read-only and decoded lazily. */
 final class MessageProperties {
     /** The received properties until they are decoded; otherwise null. */
-    private Slice encoded;
+    private ByteArraySlice encoded;
 
     /** Null until there is a property. */
     private Map<String, Object> values;
@@ -25,7 +25,7 @@ final class MessageProperties {
 
     private boolean isReadOnly;
 
-    void receive(Slice encodedProperties, int count) {
+    void receive(ByteArraySlice encodedProperties, int count) {
         encoded = encodedProperties.isEmpty() ? null : encodedProperties;
         deliveryCount = count;
         isReadOnly = true;
@@ -41,27 +41,27 @@ final class MessageProperties {
 
     /** The value of the property, null if there is no such property or its value is null. */
     Object get(String name) throws JMSException {
-        if (PropertyNames.DELIVERY_COUNT.equals(name)) {
+        if (PropertyNameValidator.DELIVERY_COUNT.equals(name)) {
             return deliveryCount > 0 ? deliveryCount : null;
-        } else if (isFirstInGroup && PropertyNames.FIRST_IN_GROUP.equals(name)) {
+        } else if (isFirstInGroup && PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
             return true;
         }
         return decoded().get(name);
     }
 
     boolean contains(String name) throws JMSException {
-        return deliveryCount > 0 && PropertyNames.DELIVERY_COUNT.equals(name)
-                || isFirstInGroup && PropertyNames.FIRST_IN_GROUP.equals(name)
+        return deliveryCount > 0 && PropertyNameValidator.DELIVERY_COUNT.equals(name)
+                || isFirstInGroup && PropertyNameValidator.FIRST_IN_GROUP.equals(name)
                 || decoded().containsKey(name);
     }
 
     List<String> names() throws JMSException {
         List<String> names = new ArrayList<>(decoded().keySet());
         if (deliveryCount > 0) {
-            names.add(PropertyNames.DELIVERY_COUNT);
+            names.add(PropertyNameValidator.DELIVERY_COUNT);
         }
         if (isFirstInGroup) {
-            names.add(PropertyNames.FIRST_IN_GROUP);
+            names.add(PropertyNameValidator.FIRST_IN_GROUP);
         }
         return names;
     }
@@ -72,7 +72,7 @@ final class MessageProperties {
 
     /** Whether the message belongs to a group. */
     boolean hasGroup() throws JMSException {
-        return (encoded != null || values != null) && get(PropertyNames.GROUP_ID) != null;
+        return (encoded != null || values != null) && get(PropertyNameValidator.GROUP_ID) != null;
     }
 
     /** The durability level that the message requests, null for none. */
@@ -87,30 +87,30 @@ final class MessageProperties {
     }
 
     void set(String name, Object value) throws JMSException {
-        PropertyNames.requireSettable(name);
+        PropertyNameValidator.requireSettable(name);
         if (isReadOnly) {
             throw MessageErrors.notWriteable("properties");
         }
-        ValueKind kind = ValueBits.kindOf(value);
+        ValueKind kind = TypedValueCodec.kindOf(value);
         if (kind == ValueKind.NULL_VAL || kind == ValueKind.CHAR || kind == ValueKind.BYTES) {
             throw MessageErrors.invalid("class of the property is not supported: name=" + name + " class="
                     + value.getClass().getName());
         }
-        if (PropertyNames.FIRST_IN_GROUP.equals(name)) {
+        if (PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
             // Code that copies a message copies this property too. It belongs to one delivery, so it is not stored.
             return;
         }
         if (values == null) {
             values = new LinkedHashMap<>();
         }
-        values.put(name, PropertyNames.typed(name, value));
+        values.put(name, PropertyNameValidator.typed(name, value));
     }
 
-    void encodeTo(WireWriter out) throws JMSException {
+    void encodeTo(MessageFieldWriter out) throws JMSException {
         if (encoded != null) {
             out.putData(encoded);
         } else if (values == null) {
-            out.putData(Slice.EMPTY);
+            out.putData(ByteArraySlice.EMPTY);
         } else {
             out.putValues(values);
         }
@@ -118,7 +118,7 @@ final class MessageProperties {
 
     private Map<String, Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new ValuesReader(encoded).named();
+            values = new TypedValuesReader(encoded).named();
             encoded = null;
         }
         return values == null ? Collections.emptyMap() : values;

@@ -78,17 +78,17 @@ final class ValueConversion {
     }
 
     /** Returns a defensive copy of a byte array; all other values are immutable. */
-    static Object isolated(Object value) {
+    static Object defensiveCopy(Object value) {
         return value instanceof byte[] bytes ? bytes.clone() : value;
     }
 
     /** Checks that a map or stream can hold the value, and returns a defensive copy. */
     static Object requireValue(Object value) throws JMSException {
-        if (ValueBits.kindOf(value) == ValueKind.NULL_VAL) {
+        if (TypedValueCodec.kindOf(value) == ValueKind.NULL_VAL) {
             throw MessageErrors.invalid("class of the value is not supported: class="
                     + value.getClass().getName());
         }
-        return isolated(value);
+        return defensiveCopy(value);
     }
 
     private static String text(Object value, String type) throws JMSException {

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.Failure;
-import io.epona.jms.session.SessionRequests;
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.PendingRequests;
 import java.util.List;
 
 /** The protocol state of one consumer. Guarded by the session lock. */
@@ -28,15 +28,15 @@ public final class ClientConsumer {
 
     private final int number;
     private final ConsumerEvents events;
-    private final Source source;
-    private final Prefetch prefetch;
-    private final Deliveries deliveries;
+    private final ConsumerSourceSpec source;
+    private final PrefetchCredit prefetch;
+    private final ConsumerDeliveryTracker deliveries;
     private final boolean isLoaded;
-    private SessionRequests.Request openRequest;
-    private SessionRequests.Request closeRequest;
+    private PendingRequests.Request openRequest;
+    private PendingRequests.Request closeRequest;
     private State state = State.OPENING;
     private boolean isOpenOnLink;
-    private Failure failure;
+    private ClientFailure failure;
     /** Null if none is set. */
     private ArrivalListener onArrival;
 
@@ -46,17 +46,17 @@ public final class ClientConsumer {
      * @param events the session that it belongs to
      * @param table the session's table of prefetched deliveries
      */
-    ClientConsumer(int number, ConsumerEvents events, Source source, Prefetch prefetch, WaitingTable table) {
+    ClientConsumer(int number, ConsumerEvents events, ConsumerSourceSpec source, PrefetchCredit prefetch, PrefetchSlotTable table) {
         this(number, events, source, prefetch, table, false);
     }
 
     private ClientConsumer(
-            int number, ConsumerEvents events, Source source, Prefetch prefetch, WaitingTable table, boolean isLoaded) {
+            int number, ConsumerEvents events, ConsumerSourceSpec source, PrefetchCredit prefetch, PrefetchSlotTable table, boolean isLoaded) {
         this.number = number;
         this.events = events;
         this.source = source;
         this.prefetch = prefetch;
-        this.deliveries = new Deliveries(table);
+        this.deliveries = new ConsumerDeliveryTracker(table);
         this.isLoaded = isLoaded;
     }
 
@@ -64,12 +64,12 @@ public final class ClientConsumer {
     static ClientConsumer loaded(
             int number,
             ConsumerEvents events,
-            Source source,
-            Prefetch prefetch,
-            WaitingTable table,
-            List<Delivery> moved) {
+            ConsumerSourceSpec source,
+            PrefetchCredit prefetch,
+            PrefetchSlotTable table,
+            List<InboundDelivery> moved) {
         ClientConsumer consumer = new ClientConsumer(number, events, source, prefetch, table, true);
-        for (Delivery delivery : moved) {
+        for (InboundDelivery delivery : moved) {
             consumer.deliveries.add(delivery.renumbered(consumer.deliveries.nextId()));
         }
         consumer.moveTo(State.CLOSED);
@@ -86,15 +86,15 @@ public final class ClientConsumer {
         return events;
     }
 
-    Source source() {
+    ConsumerSourceSpec source() {
         return source;
     }
 
-    public Deliveries deliveries() {
+    public ConsumerDeliveryTracker deliveries() {
         return deliveries;
     }
 
-    Prefetch prefetch() {
+    PrefetchCredit prefetch() {
         return prefetch;
     }
 
@@ -121,25 +121,25 @@ public final class ClientConsumer {
 
     /** The highest delivery id that it keeps after closing, for the session to settle. */
     long keptTo() {
-        return isLoaded ? deliveries.nextId() - 1 : deliveries.shownTo();
+        return isLoaded ? deliveries.nextId() - 1 : deliveries.deliveredTo();
     }
 
     /** The request that opens it, on the current or an earlier link. */
-    SessionRequests.Request openRequest() {
+    PendingRequests.Request openRequest() {
         return openRequest;
     }
 
-    void openWith(SessionRequests.Request request) {
+    void openWith(PendingRequests.Request request) {
         openRequest = request;
         isOpenOnLink = false;
     }
 
     /** The request that closes it; null before the close. */
-    SessionRequests.Request closeRequest() {
+    PendingRequests.Request closeRequest() {
         return closeRequest;
     }
 
-    void closeWith(SessionRequests.Request request) {
+    void closeWith(PendingRequests.Request request) {
         closeRequest = request;
     }
 
@@ -164,11 +164,11 @@ public final class ClientConsumer {
     }
 
     /** Why the broker rejected the consumer on a resume; normally null. */
-    Failure failure() {
+    ClientFailure failure() {
         return failure;
     }
 
-    void fail(Failure reason) {
+    void fail(ClientFailure reason) {
         failure = reason;
     }
 }

@@ -2,7 +2,7 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.SessionRequests;
+import io.epona.jms.session.PendingRequests;
 import jakarta.jms.JMSException;
 
 /**
@@ -11,22 +11,22 @@ import jakarta.jms.JMSException;
  */
 public final class ConsumerLifecycle {
     private final SessionContext context;
-    private final SessionLink link;
+    private final SessionTransport link;
     private final ConsumerEvents events;
-    private final Consumers consumers;
-    private final ConsumerOpening opening;
-    private final Acknowledgements acknowledgements;
-    private final SessionRequests requests;
+    private final SessionConsumerSet consumers;
+    private final ConsumerOpener opening;
+    private final AcknowledgementBatcher acknowledgements;
+    private final PendingRequests requests;
     private final SessionMonitor monitor;
 
     ConsumerLifecycle(
             SessionContext context,
-            SessionLink link,
+            SessionTransport link,
             ConsumerEvents events,
-            Consumers consumers,
-            ConsumerOpening opening,
-            Acknowledgements acknowledgements,
-            SessionRequests requests) {
+            SessionConsumerSet consumers,
+            ConsumerOpener opening,
+            AcknowledgementBatcher acknowledgements,
+            PendingRequests requests) {
         this.context = context;
         this.link = link;
         this.events = events;
@@ -38,21 +38,21 @@ public final class ConsumerLifecycle {
     }
 
     /** Blocks until the broker has accepted the consumer. */
-    public ClientConsumer open(Source source) throws JMSException {
+    public ClientConsumer open(ConsumerSourceSpec source) throws JMSException {
         String what = "open consumer destination=" + source.destination() + " subscription=" + source.subscription();
         monitor.lock();
         ClientConsumer consumer = new ClientConsumer(
-                link.nextConsumer(), events, source, new Prefetch(context.uri()), consumers.waiting());
+                link.nextConsumer(), events, source, new PrefetchCredit(context.uri()), consumers.waiting());
         try {
-            monitor.await(() -> context.phase().isLinked() && !requests.isSealed(), context.answer(what));
+            monitor.await(() -> context.phase().isLinked() && !requests.isSealed(), context.responseWait(what));
             consumers.add(consumer);
             link.add(consumer);
             opening.open(consumer);
             requests.await(consumer.openRequest(), what);
-            consumer.openRequest().throwIfRefused();
+            consumer.openRequest().throwIfRejected();
             return consumer;
         } catch (JMSException e) {
-            giveUp(consumer);
+            abortOpen(consumer);
             throw e;
         } finally {
             monitor.unlock();
@@ -60,11 +60,11 @@ public final class ConsumerLifecycle {
     }
 
     /** Cleans up after a failed open: the application got an exception, but the broker may have opened the consumer. */
-    private void giveUp(ClientConsumer consumer) {
-        SessionRequests.Request request = consumer.openRequest();
+    private void abortOpen(ClientConsumer consumer) {
+        PendingRequests.Request request = consumer.openRequest();
         if (request != null && !monitor.hasFailed()) {
             consumer.moveTo(ClientConsumer.State.CLOSING);
-            if (request.refusal() == null) {
+            if (request.rejection() == null) {
                 beginClose(consumer);
             } else {
                 onClosed(consumer);
@@ -81,14 +81,14 @@ public final class ConsumerLifecycle {
         monitor.lock();
         try {
             if (!consumer.isClosing() && !monitor.hasFailed() && !requests.isSealed()) {
-                acknowledgements.writeAndAsk();
+                acknowledgements.writeAndRequestConfirmation();
                 beginEnd(consumer);
                 monitor.signalArrival();
             }
             monitor.awaitAnswer(
                     () -> consumer.state() == ClientConsumer.State.CLOSED
                             || !context.phase().isOnLink(),
-                    link.closeLimit(),
+                    link.closeDeadline(),
                     "consumerClose");
         } finally {
             monitor.unlock();
@@ -107,7 +107,7 @@ public final class ConsumerLifecycle {
     /** Closes all consumers without waiting, so that other consumers get their prefetched messages. Lock held. */
     public void beginCloseAll() {
         assert monitor.isHeld();
-        acknowledgements.writeAndAsk();
+        acknowledgements.writeAndRequestConfirmation();
         for (ClientConsumer consumer : consumers.all()) {
             if (!consumer.isClosing()) {
                 beginEnd(consumer);
@@ -115,14 +115,14 @@ public final class ConsumerLifecycle {
         }
     }
 
-    private SessionRequests.Request beginClose(ClientConsumer consumer) {
-        if (consumer.deliveries().isMixed()) {
-            consumers.giveBackWaiting(consumer);
+    private PendingRequests.Request beginClose(ClientConsumer consumer) {
+        if (consumer.deliveries().isReordered()) {
+            consumers.returnPrefetched(consumer);
         }
-        consumer.deliveries().dropWaiting();
-        long deliveredTo = consumer.deliveries().shownTo();
-        SessionRequests.Request request = requests.begin(
-                number -> Frames.closeConsumer(number, consumer.number(), deliveredTo), () -> onClosed(consumer));
+        consumer.deliveries().dropPrefetched();
+        long deliveredTo = consumer.deliveries().deliveredTo();
+        PendingRequests.Request request = requests.begin(
+                number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo), () -> onClosed(consumer));
         consumer.closeWith(request);
         return request;
     }

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.Frame;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
 
@@ -10,17 +10,17 @@ import io.epona.jms.session.SessionMonitor;
  */
 public final class ConsumerRecovery {
     private final SessionContext context;
-    private final Consumers consumers;
-    private final ConsumerFlow flow;
-    private final Acknowledgements acknowledgements;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final AcknowledgementBatcher acknowledgements;
     private final ConsumerLifecycle lifecycle;
     private final SessionMonitor monitor;
 
     ConsumerRecovery(
             SessionContext context,
-            Consumers consumers,
-            ConsumerFlow flow,
-            Acknowledgements acknowledgements,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            AcknowledgementBatcher acknowledgements,
             ConsumerLifecycle lifecycle) {
         this.context = context;
         this.consumers = consumers;
@@ -34,18 +34,18 @@ public final class ConsumerRecovery {
     public void beginRecovery() {
         assert monitor.isHeld();
         acknowledgements.write();
-        consumers.giveBackPassedOver();
+        consumers.returnOvertaken();
         flow.setRecovering(true);
         for (ClientConsumer consumer : consumers.all()) {
-            consumer.deliveries().dropWaiting();
+            consumer.deliveries().dropPrefetched();
             consumer.prefetch().revoke();
         }
     }
 
     /** Builds the recover request, which reports what the application has received. Lock held. */
-    public Frame recoverFrame(int request) {
+    public OutgoingFrame recoverFrame(int request) {
         assert monitor.isHeld();
-        return Frames.recover(request, context.number(), consumers.shown());
+        return SessionRequestFrames.recover(request, context.number(), consumers.deliveredRanges());
     }
 
     /** Called once the broker has requeued the deliveries. Lock held. */
@@ -55,9 +55,9 @@ public final class ConsumerRecovery {
         consumers.fence().lower();
         for (ClientConsumer consumer : consumers.all()) {
             if (isTransacted) {
-                consumer.deliveries().giveBackAll();
+                consumer.deliveries().releaseAll();
             } else {
-                consumer.deliveries().giveBackUnacknowledged();
+                consumer.deliveries().releaseUnacknowledged();
             }
             flow.grant(consumer);
         }

@@ -5,15 +5,15 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 
 /** The state and collaborators that all components of a session share. */
-public record SessionContext(int number, EponaUri uri, FrameWriter writer, SessionMonitor monitor, LinkPhase phase) {
+public record SessionContext(int number, EponaUri uri, ClientFrameWriter writer, SessionMonitor monitor, SessionLinkPhase phase) {
     /** A wait for the response to a repeatable request, or for a link to send it on. */
-    public SessionMonitor.Wait answer(String what) {
+    public SessionMonitor.Wait responseWait(String what) {
         return new SessionMonitor.Wait(
                 uri.option(UriOption.REQUEST_TIMEOUT_MS), ErrorCode.OUTCOME_UNKNOWN, null, () -> what);
     }
 
     /** A wait for the confirmation of an operation that may have taken effect even if no confirmation arrives. */
-    public SessionMonitor.Wait outcome(String what) {
+    public SessionMonitor.Wait outcomeWait(String what) {
         return new SessionMonitor.Wait(
                 uri.option(UriOption.REQUEST_TIMEOUT_MS),
                 ErrorCode.OUTCOME_UNKNOWN,

@@ -3,7 +3,7 @@ package io.epona.jms.session;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.transport.ClientEventLoop;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -19,19 +19,19 @@ import java.util.function.Supplier;
 public final class SessionMonitor {
     private static final long NO_LIMIT_NS = Long.MAX_VALUE;
 
-    private final ClientLoop loop;
+    private final ClientEventLoop loop;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition answered = lock.newCondition();
     private final Condition arrived = lock.newCondition();
     private Runnable onArrival = () -> {};
-    private Failure failure;
+    private ClientFailure failure;
     /** The error for calls after the session was closed, which the broker may not know yet; null while it is open. */
-    private Failure closure;
+    private ClientFailure closure;
 
     private boolean isReachable;
     private long reachableSinceNs = System.nanoTime();
 
-    public SessionMonitor(ClientLoop loop) {
+    public SessionMonitor(ClientEventLoop loop) {
         this.loop = loop;
     }
 
@@ -89,7 +89,7 @@ public final class SessionMonitor {
         onArrival = task;
     }
 
-    public void signalAnswer() {
+    public void signalResponse() {
         answered.signalAll();
     }
 
@@ -100,14 +100,14 @@ public final class SessionMonitor {
         signalArrival();
     }
 
-    public void fail(Failure reason) {
+    public void fail(ClientFailure reason) {
         failure = reason;
         answered.signalAll();
         signalArrival();
     }
 
     /** Fails all current and future waits with this reason. */
-    public void close(Failure reason) {
+    public void close(ClientFailure reason) {
         closure = reason;
         answered.signalAll();
         signalArrival();
@@ -115,18 +115,18 @@ public final class SessionMonitor {
 
     /** Throws if the connection has failed permanently or the session is closed. */
     public void checkAlive() throws JMSException {
-        Failure reason = end();
+        ClientFailure reason = end();
         if (reason != null) {
             throw reason.toException();
         }
     }
 
     /** Whether {@link #checkAlive} throws. */
-    public boolean isOver() {
+    public boolean isFailedOrClosed() {
         return end() != null;
     }
 
-    private Failure end() {
+    private ClientFailure end() {
         assert isHeld();
         return failure == null ? closure : failure;
     }
@@ -173,7 +173,7 @@ public final class SessionMonitor {
     }
 
     /** Whether a close with this deadline would have stopped waiting. */
-    public boolean isOutOfTime(CloseLimit limit) {
+    public boolean isOutOfTime(CloseDeadline limit) {
         return limit.remainingNs(isReachable, reachableSinceNs) <= 0;
     }
 
@@ -181,18 +181,18 @@ public final class SessionMonitor {
      * Waits for a response during a close. Ignores interrupts and restores the interrupt flag on return. Returns false
      * on a timeout or a permanent connection failure; the caller must report a timeout.
      */
-    public boolean awaitAnswer(BooleanSupplier isDone, CloseLimit limit) {
+    public boolean awaitAnswer(BooleanSupplier isDone, CloseDeadline limit) {
         return awaitResponse(() -> isDone.getAsBoolean() || failure != null, limit) && isDone.getAsBoolean();
     }
 
     /**
-     * As {@link #awaitAnswer(BooleanSupplier, CloseLimit)}, for a caller that continues either way: a timeout is logged. Also
+     * As {@link #awaitAnswer(BooleanSupplier, CloseDeadline)}, for a caller that continues either way: a timeout is logged. Also
      * returns once the session is closed, because responses are no longer routed to it.
      *
      * @param what names the awaited event in the log
      */
-    public void awaitAnswer(BooleanSupplier isDone, CloseLimit limit, String what) {
-        if (!awaitResponse(() -> isDone.getAsBoolean() || isOver(), limit)) {
+    public void awaitAnswer(BooleanSupplier isDone, CloseDeadline limit, String what) {
+        if (!awaitResponse(() -> isDone.getAsBoolean() || isFailedOrClosed(), limit)) {
             WaitTimeouts.warn(what, limit.elapsedMs());
         }
     }
@@ -204,7 +204,7 @@ public final class SessionMonitor {
      * @param what names the awaited event in the log
      * @return whether the condition holds
      */
-    public boolean awaitArrival(BooleanSupplier isDone, CloseLimit limit, String what) {
+    public boolean awaitArrival(BooleanSupplier isDone, CloseDeadline limit, String what) {
         assert isHeld();
         boolean isInTime = awaitArrivalWithin(isDone, limit);
         if (!isInTime) {
@@ -213,15 +213,15 @@ public final class SessionMonitor {
         return isInTime;
     }
 
-    /** As {@link #awaitArrival(BooleanSupplier, CloseLimit, String)}, without a deadline. */
+    /** As {@link #awaitArrival(BooleanSupplier, CloseDeadline, String)}, without a deadline. */
     public void awaitArrival(BooleanSupplier isDone) {
         pollArrival(isDone, Long.MAX_VALUE);
     }
 
-    /** As {@link #awaitArrival(BooleanSupplier, CloseLimit, String)}, for a poll or backoff: expiry is not logged. */
+    /** As {@link #awaitArrival(BooleanSupplier, CloseDeadline, String)}, for a poll or backoff: expiry is not logged. */
     public boolean pollArrival(BooleanSupplier isDone, long timeoutMs) {
         assert isHeld();
-        return awaitArrivalWithin(isDone, CloseLimit.ofMs(timeoutMs));
+        return awaitArrivalWithin(isDone, CloseDeadline.ofMs(timeoutMs));
     }
 
     /** A single timed wait, for either a response or an arrival. */
@@ -229,11 +229,11 @@ public final class SessionMonitor {
         public void await(long timeoutNs) throws InterruptedException;
     }
 
-    private boolean awaitResponse(BooleanSupplier isDone, CloseLimit limit) {
+    private boolean awaitResponse(BooleanSupplier isDone, CloseDeadline limit) {
         return await(isDone, () -> limit.remainingForResponseNs(isReachable, reachableSinceNs), this::awaitAnswer);
     }
 
-    private boolean awaitArrivalWithin(BooleanSupplier isDone, CloseLimit limit) {
+    private boolean awaitArrivalWithin(BooleanSupplier isDone, CloseDeadline limit) {
         return await(isDone, () -> limit.remainingNs(isReachable, reachableSinceNs), this::awaitArrival);
     }
 
@@ -261,10 +261,10 @@ public final class SessionMonitor {
      * Waits for a response. If it can, the caller runs the event loop itself meanwhile, which saves a thread handoff.
      */
     private void awaitAnswer(long timeoutNs) throws InterruptedException {
-        if (lock.getHoldCount() == 1 && loop.tryLead()) {
+        if (lock.getHoldCount() == 1 && loop.tryBorrow()) {
             lock.unlock();
             try {
-                loop.lead(timeoutNs);
+                loop.runBorrowed(timeoutNs);
             } finally {
                 lock.lock();
             }
@@ -283,7 +283,7 @@ public final class SessionMonitor {
 
     /** Returns the remaining time; throws on a timeout, or if the session has failed or is closed. */
     private long requireTime(long startNs, Wait wait) throws JMSException {
-        Failure reason = end();
+        ClientFailure reason = end();
         if (reason != null) {
             throw ended(wait, reason);
         }
@@ -297,7 +297,7 @@ public final class SessionMonitor {
         return remainingNs;
     }
 
-    private static JMSException ended(Wait wait, Failure reason) {
+    private static JMSException ended(Wait wait, ClientFailure reason) {
         if (wait.onFailure() == null) {
             return reason.toException();
         }

@@ -40,7 +40,7 @@ class ConversionTableTest {
             for (String to : types) {
                 Object value = VALUES[TYPES.indexOf(from)];
                 boolean isMarked = TABLE[TYPES.indexOf(from)].charAt(TYPES.indexOf(to)) == '+';
-                for (M message : List.of(write.message(value), Wire.received(write.message(value)))) {
+                for (M message : List.of(write.message(value), MessageRoundTrip.received(write.message(value)))) {
                     String cell = from + " as " + to;
                     if (isMarked) {
                         assertSameValue(expected(value, to), read.value(message, to), cell);
@@ -94,8 +94,8 @@ class ConversionTableTest {
     @Test
     void shouldConvertNullLikeValueOf() throws JMSException {
         checkNull(withEntry(null), ConversionTableTest::readEntry);
-        checkNull(Messages.map(), ConversionTableTest::readEntry);
-        checkNull(Wire.received(withEntry(null)), ConversionTableTest::readEntry);
+        checkNull(JmsMessageFactory.map(), ConversionTableTest::readEntry);
+        checkNull(MessageRoundTrip.received(withEntry(null)), ConversionTableTest::readEntry);
         for (String type : List.of("byte", "char", "float")) {
             checkNullElement(type);
         }
@@ -114,7 +114,7 @@ class ConversionTableTest {
     }
 
     private static void checkNullElement(String type) throws JMSException {
-        EponaStreamMessage message = Wire.received(withElement(null));
+        EponaStreamMessage message = MessageRoundTrip.received(withElement(null));
         assertThrows(RuntimeException.class, () -> readElement(message, type));
         assertFalse(message.readBoolean());
     }
@@ -131,19 +131,19 @@ class ConversionTableTest {
     }
 
     private static EponaMessage withProperty(Object value) throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         message.setObjectProperty("name", value);
         return message;
     }
 
     private static EponaMapMessage withEntry(Object value) throws JMSException {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
         message.setObject("name", value);
         return message;
     }
 
     private static EponaStreamMessage withElement(Object value) throws JMSException {
-        EponaStreamMessage message = Messages.stream();
+        EponaStreamMessage message = JmsMessageFactory.stream();
         message.writeObject(value);
         message.reset();
         return message;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class EponaBytesMessageTest {
     private static EponaBytesMessage bytes(int... values) throws JMSException {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         for (int value : values) {
             message.writeByte((byte) value);
         }
@@ -30,7 +30,7 @@ class EponaBytesMessageTest {
     }
 
     private static EponaBytesMessage everyKind() throws JMSException {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         message.writeBoolean(true);
         message.writeByte((byte) -2);
         message.writeByte((byte) -2);
@@ -51,7 +51,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldCarryEveryKindOfValue() throws JMSException {
-        EponaBytesMessage received = Wire.received(Wire.received(everyKind()));
+        EponaBytesMessage received = MessageRoundTrip.received(MessageRoundTrip.received(everyKind()));
 
         assertTrue(received.readBoolean());
         assertEquals(-2, received.readByte());
@@ -74,7 +74,7 @@ class EponaBytesMessageTest {
     @Test
     void shouldWriteWhatADataInputStreamReads() throws JMSException, IOException {
         DataInputStream in = new DataInputStream(
-                new ByteArrayInputStream(Wire.received(everyKind()).getBody(byte[].class)));
+                new ByteArrayInputStream(MessageRoundTrip.received(everyKind()).getBody(byte[].class)));
 
         assertTrue(in.readBoolean());
         assertEquals(-2, in.readShort() >> 8);
@@ -89,7 +89,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldWriteEveryObjectifiedPrimitive() throws JMSException {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         for (Object value : new Object[] {true, (byte) 1, (short) 2, 'c', 3, 4L, 5f, 6d}) {
             message.writeObject(value);
         }
@@ -108,7 +108,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldBeWriteOnlyUntilResetAndReadOnlyUntilCleared() throws JMSException {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         message.writeInt(1);
         assertThrows(MessageNotReadableException.class, message::readInt);
         assertThrows(MessageNotReadableException.class, message::readUTF);
@@ -126,23 +126,23 @@ class EponaBytesMessageTest {
         message.reset();
         assertEquals(1, message.getBodyLength());
         assertThrows(
-                MessageNotWriteableException.class, () -> Wire.received(message).writeByte((byte) 1));
+                MessageNotWriteableException.class, () -> MessageRoundTrip.received(message).writeByte((byte) 1));
     }
 
     @Test
     void shouldStayWritableWhenItIsSent() throws JMSException {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         message.writeByte((byte) 1);
-        EponaBytesMessage first = Wire.received(message);
+        EponaBytesMessage first = MessageRoundTrip.received(message);
         message.writeByte((byte) 2);
 
         assertEquals(1, first.getBodyLength());
-        assertEquals(2, Wire.received(message).getBodyLength());
+        assertEquals(2, MessageRoundTrip.received(message).getBodyLength());
     }
 
     @Test
     void shouldNotAdvanceAtEndOfBody() throws JMSException {
-        EponaBytesMessage message = Wire.received(bytes(1, 2, 3));
+        EponaBytesMessage message = MessageRoundTrip.received(bytes(1, 2, 3));
 
         assertThrows(MessageEOFException.class, message::readInt);
         assertThrows(MessageEOFException.class, message::readLong);
@@ -153,12 +153,12 @@ class EponaBytesMessageTest {
         assertEquals(3, message.readUnsignedByte());
         assertThrows(MessageEOFException.class, message::readBoolean);
         assertThrows(
-                MessageEOFException.class, () -> Wire.received(Messages.bytes()).readByte());
+                MessageEOFException.class, () -> MessageRoundTrip.received(JmsMessageFactory.bytes()).readByte());
     }
 
     @Test
     void shouldNotAdvanceOnInvalidText() throws JMSException {
-        EponaBytesMessage message = Wire.received(bytes(0, 1, 0xFF, 0, 0));
+        EponaBytesMessage message = MessageRoundTrip.received(bytes(0, 1, 0xFF, 0, 0));
 
         assertThrows(MessageFormatException.class, message::readUTF);
         assertEquals(0x0001FF00, message.readInt());
@@ -166,7 +166,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldReadBytesInChunks() throws JMSException {
-        EponaBytesMessage message = Wire.received(bytes(1, 2, 3, 4, 5));
+        EponaBytesMessage message = MessageRoundTrip.received(bytes(1, 2, 3, 4, 5));
         byte[] piece = new byte[2];
 
         assertEquals(2, message.readBytes(piece));
@@ -179,7 +179,7 @@ class EponaBytesMessageTest {
         message.reset();
         assertEquals(5, message.readBytes(new byte[6]));
         assertEquals(-1, message.readBytes(new byte[6]));
-        assertEquals(-1, Wire.received(Messages.bytes()).readBytes(new byte[6]));
+        assertEquals(-1, MessageRoundTrip.received(JmsMessageFactory.bytes()).readBytes(new byte[6]));
     }
 
     @Test
@@ -189,7 +189,7 @@ class EponaBytesMessageTest {
         assertThrows(IndexOutOfBoundsException.class, () -> readable.readBytes(new byte[2], -1));
         assertEquals(1, readable.readByte());
 
-        EponaBytesMessage writable = Messages.bytes();
+        EponaBytesMessage writable = JmsMessageFactory.bytes();
         assertThrows(IndexOutOfBoundsException.class, () -> writable.writeBytes(new byte[2], 1, 2));
         assertThrows(NullPointerException.class, () -> writable.writeObject(null));
         assertThrows(NullPointerException.class, () -> writable.writeBytes(null));
@@ -202,7 +202,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldOfferItsBodyAsAnArrayAndResetTheMessage() throws JMSException {
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         message.writeBytes(new byte[] {1, 2});
 
         byte[] body = message.getBody(byte[].class);
@@ -213,16 +213,16 @@ class EponaBytesMessageTest {
         assertEquals(1, message.readByte());
         assertFalse(message.isBodyAssignableTo(Serializable.class));
         assertThrows(MessageFormatException.class, () -> message.getBody(String.class));
-        assertNull(Messages.bytes().getBody(byte[].class));
+        assertNull(JmsMessageFactory.bytes().getBody(byte[].class));
     }
 
     @Test
     void shouldCarryMegabytes() throws JMSException {
         byte[] content = new byte[5_000_003];
         new Random(1).nextBytes(content);
-        EponaBytesMessage message = Messages.bytes();
+        EponaBytesMessage message = JmsMessageFactory.bytes();
         message.writeBytes(content);
 
-        assertArrayEquals(content, Wire.received(Wire.received(message)).getBody(byte[].class));
+        assertArrayEquals(content, MessageRoundTrip.received(MessageRoundTrip.received(message)).getBody(byte[].class));
     }
 }

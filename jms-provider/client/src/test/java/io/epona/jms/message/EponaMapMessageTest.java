@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.NullAndEmptySource;
 class EponaMapMessageTest {
     @Test
     void shouldCarryEveryKindOfValue() throws JMSException {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
         message.setBoolean("a boolean", true);
         message.setByte("byte", Byte.MAX_VALUE);
         message.setShort("short", Short.MAX_VALUE);
@@ -36,7 +36,7 @@ class EponaMapMessageTest {
         message.setBytes("some bytes", new byte[] {1, 2, 3}, 1, 1);
         message.setBytes("no bytes", null);
 
-        EponaMapMessage received = Wire.received(Wire.received(message));
+        EponaMapMessage received = MessageRoundTrip.received(MessageRoundTrip.received(message));
 
         assertTrue(received.getBoolean("a boolean"));
         assertEquals(Byte.MAX_VALUE, received.getByte("byte"));
@@ -53,13 +53,13 @@ class EponaMapMessageTest {
         assertArrayEquals(new byte[] {2}, (byte[]) received.getObject("some bytes"));
         assertNull(received.getBytes("no bytes"));
         assertEquals(13, Collections.list(received.getMapNames()).size());
-        assertEquals("grüße \uD83D\uDE00", Wire.received(received).getString("NULL"));
+        assertEquals("grüße \uD83D\uDE00", MessageRoundTrip.received(received).getString("NULL"));
     }
 
     @ParameterizedTest
     @NullAndEmptySource
     void shouldRejectAnEntryWithoutAName(String name) throws JMSException {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
 
         assertThrows(IllegalArgumentException.class, () -> message.setInt(name, 1));
         assertThrows(IllegalArgumentException.class, () -> message.setObject(name, null));
@@ -70,9 +70,9 @@ class EponaMapMessageTest {
 
     @Test
     void shouldBeReadOnlyAfterReceiptUntilCleared() throws JMSException {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
         message.setInt("a", 1);
-        EponaMapMessage received = Wire.received(message);
+        EponaMapMessage received = MessageRoundTrip.received(message);
 
         assertThrows(MessageNotWriteableException.class, () -> received.setInt("a", 2));
         assertEquals(1, received.getInt("a"));
@@ -80,13 +80,13 @@ class EponaMapMessageTest {
         assertFalse(received.itemExists("a"));
         received.setInt("b", 2);
 
-        assertEquals(List.of("b"), Collections.list(Wire.received(received).getMapNames()));
+        assertEquals(List.of("b"), Collections.list(MessageRoundTrip.received(received).getMapNames()));
     }
 
     @Test
     void shouldCopyArraysInAndOut() throws JMSException {
         byte[] array = {1};
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
         message.setBytes("a", array);
         message.setObject("b", array);
         array[0] = 2;
@@ -100,7 +100,7 @@ class EponaMapMessageTest {
 
     @Test
     void shouldRejectValuesOfOtherClasses() {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
 
         assertThrows(MessageFormatException.class, () -> message.setObject("a", new Object()));
         assertThrows(IndexOutOfBoundsException.class, () -> message.setBytes("a", new byte[1], 0, 2));
@@ -108,9 +108,9 @@ class EponaMapMessageTest {
 
     @Test
     void shouldOfferItsBodyAsAMap() throws JMSException {
-        EponaMapMessage message = Messages.map();
+        EponaMapMessage message = JmsMessageFactory.map();
         message.setInt("a", 1);
-        EponaMapMessage received = Wire.received(message);
+        EponaMapMessage received = MessageRoundTrip.received(message);
 
         assertEquals(Map.of("a", 1), received.getBody(Map.class));
         assertEquals(Map.of("a", 1), received.getBody(Object.class));

@@ -39,14 +39,14 @@ class EponaObjectMessageTest {
     record Order(String id, int count) implements Serializable {}
 
     private static EponaObjectMessage object(Serializable object) throws JMSException {
-        EponaObjectMessage message = Messages.object();
+        EponaObjectMessage message = JmsMessageFactory.object();
         message.setObject(object);
         return message;
     }
 
-    private static Serializable receivedThrough(ObjectFilter filter, Serializable object) throws JMSException {
-        byte[] encoded = Wire.encoded(object(object));
-        return ((EponaObjectMessage) new MessageDecoder(filter).decode(encoded, 0, encoded.length, 1)).getObject();
+    private static Serializable receivedThrough(DeserializationFilter filter, Serializable object) throws JMSException {
+        byte[] encoded = MessageRoundTrip.encoded(object(object));
+        return ((EponaObjectMessage) new JmsMessageDecoder(filter).decode(encoded, 0, encoded.length, 1)).getObject();
     }
 
     @Test
@@ -85,11 +85,11 @@ class EponaObjectMessageTest {
             new HashMap<>(1 << 16),
         };
         for (Serializable object : objects) {
-            assertEquals(object, Wire.received(Wire.received(object(object))).getObject());
+            assertEquals(object, MessageRoundTrip.received(MessageRoundTrip.received(object(object))).getObject());
         }
         assertEquals(
                 1,
-                ((ArrayDeque<?>) Wire.received(object(new ArrayDeque<>(List.of(1))))
+                ((ArrayDeque<?>) MessageRoundTrip.received(object(new ArrayDeque<>(List.of(1))))
                                 .getObject())
                         .size());
     }
@@ -122,17 +122,17 @@ class EponaObjectMessageTest {
             new List<?>[] {List.of()},
         };
         for (int i = 0; i < arrays.length - 1; i++) {
-            Object received = Wire.received(object(arrays[i])).getObject();
+            Object received = MessageRoundTrip.received(object(arrays[i])).getObject();
             assertTrue(Arrays.deepEquals(new Object[] {arrays[i]}, new Object[] {received}));
         }
-        EponaObjectMessage ofInterface = Wire.received(object(arrays[arrays.length - 1]));
+        EponaObjectMessage ofInterface = MessageRoundTrip.received(object(arrays[arrays.length - 1]));
         assertThrows(MessageFormatException.class, ofInterface::getObject);
     }
 
     @Test
     void shouldCarryNull() throws JMSException {
-        assertNull(Wire.received(object(null)).getObject());
-        assertNull(Messages.object().getObject());
+        assertNull(MessageRoundTrip.received(object(null)).getObject());
+        assertNull(JmsMessageFactory.object().getObject());
     }
 
     @Test
@@ -144,7 +144,7 @@ class EponaObjectMessageTest {
             new ArrayList<>(List.of(new Order("a", 1))),
             new HashMap<>(Map.of("a", new Order("b", 2)))
         }) {
-            EponaObjectMessage received = Wire.received(object(object));
+            EponaObjectMessage received = MessageRoundTrip.received(object(object));
 
             MessageFormatException e = assertThrows(MessageFormatException.class, received::getObject);
 
@@ -157,18 +157,18 @@ class EponaObjectMessageTest {
 
     @Test
     void shouldForwardAnObjectItRefusesToDeserialize() throws JMSException {
-        EponaObjectMessage received = Wire.received(Wire.received(object(new Order("a", 1))));
-        ObjectFilter filter = ObjectFilter.standard().allowing(List.of(Order.class.getName()));
-        byte[] encoded = Wire.encoded(received);
+        EponaObjectMessage received = MessageRoundTrip.received(MessageRoundTrip.received(object(new Order("a", 1))));
+        DeserializationFilter filter = DeserializationFilter.standard().allowing(List.of(Order.class.getName()));
+        byte[] encoded = MessageRoundTrip.encoded(received);
 
-        EponaMessage last = new MessageDecoder(filter).decode(encoded, 0, encoded.length, 1);
+        EponaMessage last = new JmsMessageDecoder(filter).decode(encoded, 0, encoded.length, 1);
 
         assertEquals(new Order("a", 1), last.getBody(Order.class));
     }
 
     @Test
     void shouldAllowClassesListedByTheApplication() throws JMSException {
-        ObjectFilter filter = ObjectFilter.standard().allowing(List.of(Order.class.getName()));
+        DeserializationFilter filter = DeserializationFilter.standard().allowing(List.of(Order.class.getName()));
 
         assertEquals(List.of(new Order("a", 1)), receivedThrough(filter, new ArrayList<>(List.of(new Order("a", 1)))));
         assertThrows(MessageFormatException.class, () -> receivedThrough(filter, new IllegalStateException()));
@@ -181,7 +181,7 @@ class EponaObjectMessageTest {
                 getClass().getClassLoader(), new Class<?>[] {Serializable.class, Runnable.class}, handler);
 
         assertThrows(
-                MessageFormatException.class, () -> Wire.received(object(proxy)).getObject());
+                MessageFormatException.class, () -> MessageRoundTrip.received(object(proxy)).getObject());
     }
 
     @Test
@@ -204,19 +204,19 @@ class EponaObjectMessageTest {
 
     @Test
     void shouldBeReadOnlyAfterReceiptUntilCleared() throws JMSException {
-        EponaObjectMessage received = Wire.received(object("x"));
+        EponaObjectMessage received = MessageRoundTrip.received(object("x"));
 
         assertThrows(MessageNotWriteableException.class, () -> received.setObject("y"));
         received.clearBody();
         assertNull(received.getObject());
         received.setObject("y");
 
-        assertEquals("y", Wire.received(received).getObject());
+        assertEquals("y", MessageRoundTrip.received(received).getObject());
     }
 
     @Test
     void shouldOfferItsBodyAsItsClass() throws JMSException {
-        EponaObjectMessage received = Wire.received(object(5));
+        EponaObjectMessage received = MessageRoundTrip.received(object(5));
 
         assertEquals(5, received.getBody(Integer.class));
         assertEquals(5, received.getBody(Serializable.class));
@@ -227,13 +227,13 @@ class EponaObjectMessageTest {
 
     @Test
     void shouldRejectASmallPayloadThatClaimsHugeMemory() throws JMSException {
-        byte[] encoded = Wire.encoded(object(new long[] {0x1122334455667788L}));
+        byte[] encoded = MessageRoundTrip.encoded(object(new long[] {0x1122334455667788L}));
         // The array's length is the int before its only element.
         int lengthAt = encoded.length - Long.BYTES - Integer.BYTES;
         assertEquals(1, encoded[lengthAt + 3]);
         encoded[lengthAt] = 0x7F;
 
-        EponaObjectMessage received = (EponaObjectMessage) Wire.decoded(encoded);
+        EponaObjectMessage received = (EponaObjectMessage) MessageRoundTrip.decoded(encoded);
 
         assertThrows(MessageFormatException.class, received::getObject);
     }
@@ -251,7 +251,7 @@ class EponaObjectMessageTest {
             left = nextLeft;
             right = nextRight;
         }
-        EponaObjectMessage received = Wire.received(object(root));
+        EponaObjectMessage received = MessageRoundTrip.received(object(root));
 
         assertThrows(MessageFormatException.class, received::getObject);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class EponaStreamMessageTest {
     private static EponaStreamMessage stream(Object... values) throws JMSException {
-        EponaStreamMessage message = Messages.stream();
+        EponaStreamMessage message = JmsMessageFactory.stream();
         for (Object value : values) {
             message.writeObject(value);
         }
@@ -25,7 +25,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldCarryEveryKindOfValue() throws JMSException {
-        EponaStreamMessage message = Messages.stream();
+        EponaStreamMessage message = JmsMessageFactory.stream();
         message.writeBoolean(true);
         message.writeByte(Byte.MIN_VALUE);
         message.writeShort(Short.MIN_VALUE);
@@ -40,7 +40,7 @@ class EponaStreamMessageTest {
         message.writeBytes(new byte[] {1, 2, 3}, 1, 2);
         message.writeObject(null);
 
-        EponaStreamMessage received = Wire.received(Wire.received(message));
+        EponaStreamMessage received = MessageRoundTrip.received(MessageRoundTrip.received(message));
 
         assertTrue(received.readBoolean());
         assertEquals(Byte.MIN_VALUE, received.readByte());
@@ -69,7 +69,7 @@ class EponaStreamMessageTest {
         assertThrows(MessageNotWriteableException.class, () -> message.writeInt(1));
         assertEquals(1, message.readInt());
         assertThrows(
-                MessageNotWriteableException.class, () -> Wire.received(message).writeObject(null));
+                MessageNotWriteableException.class, () -> MessageRoundTrip.received(message).writeObject(null));
 
         message.clearBody();
         message.writeInt(2);
@@ -80,7 +80,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldReadAnArrayInChunks() throws JMSException {
-        EponaStreamMessage message = Wire.received(stream(new byte[] {1, 2, 3, 4}, new byte[] {5}, 6));
+        EponaStreamMessage message = MessageRoundTrip.received(stream(new byte[] {1, 2, 3, 4}, new byte[] {5}, 6));
         byte[] piece = new byte[3];
 
         assertEquals(3, message.readBytes(piece));
@@ -94,7 +94,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldEndAnArrayThatExactlyFillsTheChunk() throws JMSException {
-        EponaStreamMessage message = Wire.received(stream(new byte[] {1, 2}, 3));
+        EponaStreamMessage message = MessageRoundTrip.received(stream(new byte[] {1, 2}, 3));
 
         assertEquals(2, message.readBytes(new byte[2]));
         assertThrows(MessageFormatException.class, message::readInt);
@@ -104,7 +104,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldDistinguishANullArrayFromAnEmptyOne() throws JMSException {
-        EponaStreamMessage message = Wire.received(stream(new byte[0], null, new byte[0], new byte[0], 1));
+        EponaStreamMessage message = MessageRoundTrip.received(stream(new byte[0], null, new byte[0], new byte[0], 1));
 
         assertEquals(0, message.readBytes(new byte[2]));
         assertEquals(-1, message.readBytes(new byte[2]));
@@ -116,7 +116,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldRejectOtherReadsBeforeAnArrayHasEnded() throws JMSException {
-        EponaStreamMessage message = Wire.received(stream(new byte[] {1, 2}, "3"));
+        EponaStreamMessage message = MessageRoundTrip.received(stream(new byte[] {1, 2}, "3"));
 
         assertEquals(1, message.readBytes(new byte[1]));
         assertThrows(MessageFormatException.class, message::readObject);
@@ -142,7 +142,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldRejectValuesOfOtherClasses() {
-        EponaStreamMessage message = Messages.stream();
+        EponaStreamMessage message = JmsMessageFactory.stream();
 
         assertThrows(MessageFormatException.class, () -> message.writeObject(new Object()));
         assertThrows(IndexOutOfBoundsException.class, () -> message.writeBytes(new byte[1], 1, 1));
@@ -150,7 +150,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldNotBeAssignableToAnyBodyType() throws JMSException {
-        for (EponaStreamMessage message : new EponaStreamMessage[] {stream(1), Messages.stream()}) {
+        for (EponaStreamMessage message : new EponaStreamMessage[] {stream(1), JmsMessageFactory.stream()}) {
             assertFalse(message.isBodyAssignableTo(Object.class));
             assertThrows(MessageFormatException.class, () -> message.getBody(Object.class));
         }
@@ -163,7 +163,7 @@ class EponaStreamMessageTest {
             message.writeInt(i);
         }
 
-        EponaStreamMessage received = Wire.received(message);
+        EponaStreamMessage received = MessageRoundTrip.received(message);
 
         assertEquals(5_000_000, ((byte[]) received.readObject()).length);
         for (int i = 1; i < 65_534; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EponaTextMessageTest {
     private static EponaTextMessage text(String text) throws JMSException {
-        EponaTextMessage message = Messages.text();
+        EponaTextMessage message = JmsMessageFactory.text();
         message.setText(text);
         return message;
     }
@@ -26,36 +26,36 @@ class EponaTextMessageTest {
     @NullSource
     @ValueSource(strings = {"", "a", "grüße", "\u0000\uD83D\uDE00\uFFFF", "line\r\n"})
     void shouldCarryText(String text) throws JMSException {
-        EponaTextMessage received = Wire.received(text(text));
+        EponaTextMessage received = MessageRoundTrip.received(text(text));
 
-        assertEquals(text, Wire.received(received).getText());
+        assertEquals(text, MessageRoundTrip.received(received).getText());
         assertEquals(text, received.getText());
-        assertEquals(text, Wire.received(received).getText());
+        assertEquals(text, MessageRoundTrip.received(received).getText());
     }
 
     @Test
     void shouldCarryMegabytes() throws JMSException {
         String text = "abcä\uD83D\uDE00".repeat(500_000);
 
-        assertEquals(text, Wire.received(text(text)).getText());
+        assertEquals(text, MessageRoundTrip.received(text(text)).getText());
     }
 
     @Test
     void shouldNotChangeWhatWasSentWhenItIsChanged() throws JMSException {
         EponaTextMessage sent = text("before");
         sent.setStringProperty("a", "before");
-        byte[] encoded = Wire.encoded(sent);
+        byte[] encoded = MessageRoundTrip.encoded(sent);
 
         sent.setText("after!");
         sent.setStringProperty("a", "after!");
 
-        assertEquals("before", ((EponaTextMessage) Wire.decoded(encoded)).getText());
-        assertEquals("before", Wire.decoded(encoded).getStringProperty("a"));
+        assertEquals("before", ((EponaTextMessage) MessageRoundTrip.decoded(encoded)).getText());
+        assertEquals("before", MessageRoundTrip.decoded(encoded).getStringProperty("a"));
     }
 
     @Test
     void shouldBeReadOnlyAfterReceiptUntilCleared() throws JMSException {
-        EponaTextMessage received = Wire.received(text("x"));
+        EponaTextMessage received = MessageRoundTrip.received(text("x"));
 
         assertThrows(MessageNotWriteableException.class, () -> received.setText("y"));
         assertEquals("x", received.getText());
@@ -63,12 +63,12 @@ class EponaTextMessageTest {
         assertNull(received.getText());
         received.setText("y");
 
-        assertEquals("y", Wire.received(received).getText());
+        assertEquals("y", MessageRoundTrip.received(received).getText());
     }
 
     @Test
     void shouldOfferItsBodyAsText() throws JMSException {
-        EponaTextMessage received = Wire.received(text("x"));
+        EponaTextMessage received = MessageRoundTrip.received(text("x"));
 
         assertEquals("x", received.getBody(String.class));
         assertEquals("x", received.getBody(CharSequence.class));
@@ -81,10 +81,10 @@ class EponaTextMessageTest {
     @Test
     void shouldOfferNoBodyAsAnyType() throws JMSException {
         for (EponaMessage message : new EponaMessage[] {
-            Messages.text(), Messages.empty(), Messages.bytes(), Messages.map(), Messages.object()
+            JmsMessageFactory.text(), JmsMessageFactory.empty(), JmsMessageFactory.bytes(), JmsMessageFactory.map(), JmsMessageFactory.object()
         }) {
-            assertNull(Wire.received(message).getBody(Integer.class));
-            assertTrue(Wire.received(message).isBodyAssignableTo(Integer.class));
+            assertNull(MessageRoundTrip.received(message).getBody(Integer.class));
+            assertTrue(MessageRoundTrip.received(message).isBodyAssignableTo(Integer.class));
         }
     }
 }

@@ -28,10 +28,10 @@ class GoldenMessageTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void shouldReadWhatEveryVersionWrote(String kind) throws JMSException, IOException {
-        EponaMessage expected = Wire.received(SampleMessages.all().get(kind));
+        EponaMessage expected = MessageRoundTrip.received(SampleMessages.all().get(kind));
 
         for (int version : VERSIONS) {
-            EponaMessage actual = Wire.decoded(golden(version, kind));
+            EponaMessage actual = MessageRoundTrip.decoded(golden(version, kind));
 
             assertEquals(SampleMessages.describe(expected), SampleMessages.describe(actual), "version=" + version);
         }
@@ -42,24 +42,24 @@ class GoldenMessageTest {
     void shouldWriteWhatTheLatestVersionWrote(String kind) throws JMSException, IOException {
         assertEquals(LATEST, MessageHeaderDecoder.SCHEMA_VERSION, "keep these files, and add some of the new version");
         assertEquals(
-                hex(golden(LATEST, kind)), hex(Wire.encoded(SampleMessages.all().get(kind))));
-        assertEquals(hex(golden(LATEST, kind)), hex(Wire.encoded(Wire.decoded(golden(LATEST, kind)))));
+                hex(golden(LATEST, kind)), hex(MessageRoundTrip.encoded(SampleMessages.all().get(kind))));
+        assertEquals(hex(golden(LATEST, kind)), hex(MessageRoundTrip.encoded(MessageRoundTrip.decoded(golden(LATEST, kind)))));
     }
 
     @ParameterizedTest
     @MethodSource("kinds")
     void shouldSkipWhatALaterVersionAdded(String kind) throws JMSException {
         EponaMessage sent = SampleMessages.all().get(kind);
-        byte[] encoded = Wire.encoded(sent);
+        byte[] encoded = MessageRoundTrip.encoded(sent);
         int blockEnd = MessageHeaderDecoder.ENCODED_LENGTH + 30;
         ByteBuffer later = ByteBuffer.allocate(encoded.length + 9).order(ByteOrder.LITTLE_ENDIAN);
         later.put(encoded, 0, blockEnd).putInt(-1);
         later.put(encoded, blockEnd, encoded.length - blockEnd).putInt(1).put((byte) 'x');
         later.putShort(0, (short) 34).putShort(6, (short) (LATEST + 1));
 
-        EponaMessage actual = Wire.decoded(later.array());
+        EponaMessage actual = MessageRoundTrip.decoded(later.array());
 
-        assertEquals(SampleMessages.describe(Wire.received(sent)), SampleMessages.describe(actual));
+        assertEquals(SampleMessages.describe(MessageRoundTrip.received(sent)), SampleMessages.describe(actual));
     }
 
     private static byte[] golden(int version, String kind) throws IOException {

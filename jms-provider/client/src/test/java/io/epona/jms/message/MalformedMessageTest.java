@@ -16,7 +16,7 @@ class MalformedMessageTest {
 
     private static JMSException assertMalformed(byte[] bytes, int length) {
         JMSException refused = assertThrows(
-                JMSException.class, () -> new MessageDecoder().decode(bytes, 0, length, 1), "length=" + length);
+                JMSException.class, () -> new JmsMessageDecoder().decode(bytes, 0, length, 1), "length=" + length);
         assertEquals("EPONA-1001", refused.getErrorCode());
         return refused;
     }
@@ -24,7 +24,7 @@ class MalformedMessageTest {
     @Test
     void shouldRejectEveryTruncation() throws JMSException {
         for (EponaMessage message : SampleMessages.all().values()) {
-            byte[] encoded = Wire.encoded(message);
+            byte[] encoded = MessageRoundTrip.encoded(message);
             for (int length = 0; length < encoded.length; length++) {
                 assertMalformed(Arrays.copyOf(encoded, length), length);
                 assertMalformed(encoded, length);
@@ -37,8 +37,8 @@ class MalformedMessageTest {
         for (String kind : new String[] {"map", "stream"}) {
             byte[] values = encodedBody(SampleMessages.all().get(kind));
             for (int length = 1; length < values.length; length++) {
-                EponaStreamMessage message = Messages.stream();
-                message.receive(Slice.EMPTY, new Slice(values, 0, length), 1);
+                EponaStreamMessage message = JmsMessageFactory.stream();
+                message.receive(ByteArraySlice.EMPTY, new ByteArraySlice(values, 0, length), 1);
 
                 JMSException refused = assertThrows(JMSException.class, message::readObject);
 
@@ -49,7 +49,7 @@ class MalformedMessageTest {
     }
 
     private static byte[] encodedBody(EponaMessage message) throws JMSException {
-        byte[] encoded = Wire.encoded(message);
+        byte[] encoded = MessageRoundTrip.encoded(message);
         int headerEnd = 8 + 30 + 5 * Short.BYTES + 2 * Integer.BYTES;
         return Arrays.copyOfRange(encoded, headerEnd, encoded.length);
     }
@@ -73,7 +73,7 @@ class MalformedMessageTest {
 
     private static byte[] encodedUnchecked(EponaMessage message) {
         try {
-            return Wire.encoded(message);
+            return MessageRoundTrip.encoded(message);
         } catch (JMSException e) {
             throw new AssertionError(e);
         }
@@ -93,9 +93,9 @@ class MalformedMessageTest {
 
     private static boolean isReadable(byte[] bytes) {
         try {
-            EponaMessage message = Wire.decoded(bytes);
+            EponaMessage message = MessageRoundTrip.decoded(bytes);
             SampleMessages.describe(message);
-            Wire.encoded(message);
+            MessageRoundTrip.encoded(message);
             return true;
         } catch (MessageEOFException e) {
             throw new AssertionError("a complete read must not reach the end", e);
@@ -106,7 +106,7 @@ class MalformedMessageTest {
 
     @Test
     void shouldRejectAbsurdLengthsAndCounts() throws JMSException {
-        byte[] encoded = Wire.encoded(SampleMessages.all().get("stream"));
+        byte[] encoded = MessageRoundTrip.encoded(SampleMessages.all().get("stream"));
         int bodyLengthAt = 8 + 30 + 5 * Short.BYTES + Integer.BYTES;
         for (int absurd : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, encoded.length}) {
             byte[] bytes = encoded.clone();
@@ -118,13 +118,13 @@ class MalformedMessageTest {
         int countAt = bodyLengthAt + Integer.BYTES + 8 + Short.BYTES;
         encoded[countAt] = -1;
         encoded[countAt + 1] = -1;
-        EponaStreamMessage received = (EponaStreamMessage) Wire.decoded(encoded);
+        EponaStreamMessage received = (EponaStreamMessage) MessageRoundTrip.decoded(encoded);
         assertThrows(JMSException.class, received::readObject);
     }
 
     @Test
     void shouldRejectOtherTemplatesSchemasAndShortBlocks() throws JMSException {
-        byte[] encoded = Wire.encoded(Messages.empty());
+        byte[] encoded = MessageRoundTrip.encoded(JmsMessageFactory.empty());
         for (int at : new int[] {0, 2, 4}) {
             byte[] bytes = encoded.clone();
             bytes[at]--;
@@ -134,7 +134,7 @@ class MalformedMessageTest {
 
     @Test
     void shouldRejectUnknownKindsAndPriorities() throws JMSException {
-        byte[] encoded = Wire.encoded(Messages.empty());
+        byte[] encoded = MessageRoundTrip.encoded(JmsMessageFactory.empty());
         for (int at = 8 + 2; at < 8 + 6; at++) {
             for (int value : new int[] {10, 254, 255}) {
                 byte[] bytes = encoded.clone();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageHeadersTest {
     @Test
     void shouldStartWithTheDefaultsOfTheSpecification() {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
 
         assertEquals(DeliveryMode.PERSISTENT, message.getJMSDeliveryMode());
         assertEquals(4, message.getJMSPriority());
@@ -37,7 +37,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldCarryEveryHeader() throws JMSException {
-        EponaMessage sent = Messages.empty();
+        EponaMessage sent = JmsMessageFactory.empty();
         sent.setJMSDestination(new EponaQueue("orders"));
         sent.setJMSReplyTo(new EponaTopic("replies.\uD83D\uDE00"));
         sent.setJMSMessageID("ID:7");
@@ -49,7 +49,7 @@ class MessageHeadersTest {
         sent.setJMSExpiration(Long.MAX_VALUE);
         sent.setJMSDeliveryTime(-1);
 
-        EponaMessage received = Wire.received(sent);
+        EponaMessage received = MessageRoundTrip.received(sent);
 
         assertEquals(new EponaQueue("orders"), received.getJMSDestination());
         assertEquals(new EponaTopic("replies.\uD83D\uDE00"), received.getJMSReplyTo());
@@ -65,17 +65,17 @@ class MessageHeadersTest {
 
     @Test
     void shouldDistinguishAbsentFromEmpty() throws JMSException {
-        EponaMessage sent = Messages.empty();
+        EponaMessage sent = JmsMessageFactory.empty();
         sent.setJMSType("");
         sent.setJMSCorrelationID("");
 
-        EponaMessage received = Wire.received(sent);
+        EponaMessage received = MessageRoundTrip.received(sent);
 
         assertEquals("", received.getJMSType());
         assertEquals("", received.getJMSCorrelationID());
         assertNull(received.getJMSMessageID());
-        assertNull(Wire.received(Messages.empty()).getJMSType());
-        assertNull(Wire.received(Messages.empty()).getJMSCorrelationIDAsBytes());
+        assertNull(MessageRoundTrip.received(JmsMessageFactory.empty()).getJMSType());
+        assertNull(MessageRoundTrip.received(JmsMessageFactory.empty()).getJMSCorrelationIDAsBytes());
         assertNull(received.getJMSReplyTo());
     }
 
@@ -83,26 +83,26 @@ class MessageHeadersTest {
     @ValueSource(ints = {0, 1, 127, 128, 129, 65_534})
     void shouldCarryTextOfAnyLength(int length) throws JMSException {
         for (String text : new String[] {"a".repeat(length), "a".repeat(Math.max(0, length - 2)) + "é"}) {
-            EponaMessage sent = Messages.empty();
+            EponaMessage sent = JmsMessageFactory.empty();
             sent.setJMSType(text);
 
-            assertEquals(text, Wire.received(sent).getJMSType());
+            assertEquals(text, MessageRoundTrip.received(sent).getJMSType());
         }
     }
 
     @Test
     void shouldKeepACorrelationIdInBytes() throws JMSException {
         byte[] id = {0, -1, (byte) 0xC3, 4};
-        EponaMessage sent = Messages.empty();
+        EponaMessage sent = JmsMessageFactory.empty();
         sent.setJMSCorrelationIDAsBytes(id);
         id[0] = 9;
 
-        EponaMessage received = Wire.received(sent);
+        EponaMessage received = MessageRoundTrip.received(sent);
         received.getJMSCorrelationIDAsBytes()[1] = 7;
 
         assertArrayEquals(new byte[] {0, -1, (byte) 0xC3, 4}, received.getJMSCorrelationIDAsBytes());
         assertArrayEquals(
-                new byte[] {0, -1, (byte) 0xC3, 4}, Wire.received(received).getJMSCorrelationIDAsBytes());
+                new byte[] {0, -1, (byte) 0xC3, 4}, MessageRoundTrip.received(received).getJMSCorrelationIDAsBytes());
         sent.setJMSCorrelationID("é");
         assertArrayEquals(new byte[] {(byte) 0xC3, (byte) 0xA9}, sent.getJMSCorrelationIDAsBytes());
         sent.setJMSCorrelationIDAsBytes(null);
@@ -111,32 +111,32 @@ class MessageHeadersTest {
 
     @Test
     void shouldBeWritableAfterReceipt() throws JMSException {
-        EponaMessage received = Wire.received(Messages.empty());
+        EponaMessage received = MessageRoundTrip.received(JmsMessageFactory.empty());
 
         received.setJMSType("other");
         received.setJMSPriority(0);
 
-        assertEquals("other", Wire.received(received).getJMSType());
-        assertEquals(0, Wire.received(received).getJMSPriority());
+        assertEquals("other", MessageRoundTrip.received(received).getJMSType());
+        assertEquals(0, MessageRoundTrip.received(received).getJMSPriority());
     }
 
     @Test
     void shouldReportRedelivery() throws JMSException {
-        byte[] encoded = Wire.encoded(Messages.empty());
+        byte[] encoded = MessageRoundTrip.encoded(JmsMessageFactory.empty());
 
-        assertFalse(Wire.decoded(encoded, 1).getJMSRedelivered());
-        assertTrue(Wire.decoded(encoded, 2).getJMSRedelivered());
-        assertEquals(2, Wire.decoded(encoded, 2).deliveryCount());
+        assertFalse(MessageRoundTrip.decoded(encoded, 1).getJMSRedelivered());
+        assertTrue(MessageRoundTrip.decoded(encoded, 2).getJMSRedelivered());
+        assertEquals(2, MessageRoundTrip.decoded(encoded, 2).deliveryCount());
     }
 
     @Test
     void shouldShareTheDestinationAmongMessagesOfAQueue() throws JMSException {
-        EponaMessage sent = Messages.empty();
+        EponaMessage sent = JmsMessageFactory.empty();
         sent.setJMSDestination(new EponaQueue("orders"));
-        byte[] encoded = Wire.encoded(sent);
+        byte[] encoded = MessageRoundTrip.encoded(sent);
         sent.setJMSDestination(new EponaTopic("orders"));
-        byte[] other = Wire.encoded(sent);
-        MessageDecoder decoder = new MessageDecoder();
+        byte[] other = MessageRoundTrip.encoded(sent);
+        JmsMessageDecoder decoder = new JmsMessageDecoder();
 
         Destination first = decoder.decode(encoded, 0, encoded.length, 1).getJMSDestination();
         Destination second = decoder.decode(encoded, 0, encoded.length, 1).getJMSDestination();
@@ -148,27 +148,27 @@ class MessageHeadersTest {
 
     @Test
     void shouldRejectDestinationsOfOtherProviders() throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         Destination foreign = new Destination() {};
 
         assertThrows(InvalidDestinationException.class, () -> message.setJMSReplyTo(foreign));
         message.setJMSDestination(foreign);
-        assertThrows(InvalidDestinationException.class, () -> Wire.encoded(message));
+        assertThrows(InvalidDestinationException.class, () -> MessageRoundTrip.encoded(message));
     }
 
     @Test
     void shouldRefuseToEncodeAPriorityOutOfRange() {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         for (int priority : new int[] {-1, 10}) {
             message.setJMSPriority(priority);
-            assertThrows(JMSException.class, () -> Wire.encoded(message));
+            assertThrows(JMSException.class, () -> MessageRoundTrip.encoded(message));
         }
     }
 
     @Test
     void shouldAcknowledgeThroughTheSessionIfThereIsOne() throws JMSException {
         AtomicInteger count = new AtomicInteger();
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
 
         message.acknowledge();
         message.acknowledgeWith(count::incrementAndGet);

@@ -20,7 +20,7 @@ class MessageLimitsTest {
         NioBuffer buffer = NioBuffer.growable(16);
 
         JMSException refused =
-                assertThrows(ResourceAllocationException.class, () -> new MessageEncoder().encode(message, buffer, 0));
+                assertThrows(ResourceAllocationException.class, () -> new JmsMessageEncoder().encode(message, buffer, 0));
 
         assertEquals("EPONA-2002", refused.getErrorCode());
         assertTrue(buffer.capacity() <= 2 * Protocol.MAX_MESSAGE_LENGTH, buffer.toString());
@@ -30,16 +30,16 @@ class MessageLimitsTest {
     void shouldSendTheLongestMessageAndNoneLonger() throws JMSException {
         for (int excess = -1; excess <= 1; excess++) {
             int length = Protocol.MAX_MESSAGE_LENGTH - OVERHEAD + excess;
-            EponaBytesMessage bytes = Messages.bytes();
+            EponaBytesMessage bytes = JmsMessageFactory.bytes();
             bytes.writeBytes(new byte[length]);
-            EponaTextMessage text = Messages.text();
+            EponaTextMessage text = JmsMessageFactory.text();
             text.setText("x".repeat(length));
             if (excess > 0) {
                 assertTooLong(bytes);
                 assertTooLong(text);
             } else {
-                assertEquals(Protocol.MAX_MESSAGE_LENGTH + excess, Wire.encoded(bytes).length);
-                assertEquals(Protocol.MAX_MESSAGE_LENGTH + excess, Wire.encoded(text).length);
+                assertEquals(Protocol.MAX_MESSAGE_LENGTH + excess, MessageRoundTrip.encoded(bytes).length);
+                assertEquals(Protocol.MAX_MESSAGE_LENGTH + excess, MessageRoundTrip.encoded(text).length);
             }
         }
     }
@@ -47,30 +47,30 @@ class MessageLimitsTest {
     @Test
     void shouldRejectOversizedBodiesOfEveryKind() throws JMSException {
         byte[] tenMegabytes = new byte[10 * 1024 * 1024];
-        EponaTextMessage text = Messages.text();
+        EponaTextMessage text = JmsMessageFactory.text();
         text.setText("ä".repeat(Protocol.MAX_MESSAGE_LENGTH - 100));
         assertTooLong(text);
-        EponaMapMessage map = Messages.map();
+        EponaMapMessage map = JmsMessageFactory.map();
         map.setBytes("a", tenMegabytes);
         map.setBytes("b", tenMegabytes);
         assertTooLong(map);
-        EponaStreamMessage stream = Messages.stream();
+        EponaStreamMessage stream = JmsMessageFactory.stream();
         stream.writeBytes(tenMegabytes);
         stream.writeBytes(tenMegabytes);
         assertTooLong(stream);
-        EponaObjectMessage object = Messages.object();
+        EponaObjectMessage object = JmsMessageFactory.object();
         object.setObject(new byte[Protocol.MAX_MESSAGE_LENGTH]);
         assertTooLong(object);
-        EponaMessage properties = Messages.empty();
+        EponaMessage properties = JmsMessageFactory.empty();
         properties.setStringProperty("a", "x".repeat(Protocol.MAX_MESSAGE_LENGTH));
         assertTooLong(properties);
     }
 
     @Test
     void shouldEncodeTheNextMessageAfterARejection() throws JMSException {
-        MessageEncoder encoder = new MessageEncoder();
+        JmsMessageEncoder encoder = new JmsMessageEncoder();
         NioBuffer buffer = NioBuffer.growable(16);
-        EponaTextMessage text = Messages.text();
+        EponaTextMessage text = JmsMessageFactory.text();
         text.setText("x".repeat(Protocol.MAX_MESSAGE_LENGTH));
         assertThrows(JMSException.class, () -> encoder.encode(text, buffer, 7));
         text.setText("short");
@@ -79,47 +79,47 @@ class MessageLimitsTest {
 
         assertEquals(
                 "short",
-                new MessageDecoder().decode(buffer.byteArray(), 7, length, 1).getBody(String.class));
+                new JmsMessageDecoder().decode(buffer.byteArray(), 7, length, 1).getBody(String.class));
     }
 
     @Test
     void shouldLimitTheNumberOfValues() throws JMSException {
-        EponaStreamMessage stream = Messages.stream();
+        EponaStreamMessage stream = JmsMessageFactory.stream();
         for (int i = 0; i < Protocol.MAX_GROUP_COUNT; i++) {
             stream.writeBoolean(true);
         }
-        Wire.encoded(stream);
+        MessageRoundTrip.encoded(stream);
         stream.writeBoolean(true);
 
-        assertThrows(MessageFormatException.class, () -> Wire.encoded(stream));
+        assertThrows(MessageFormatException.class, () -> MessageRoundTrip.encoded(stream));
     }
 
     @Test
     void shouldLimitTheLengthOfHeadersAndNames() throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         message.setJMSType("x".repeat(65_535));
-        assertThrows(MessageFormatException.class, () -> Wire.encoded(message));
+        assertThrows(MessageFormatException.class, () -> MessageRoundTrip.encoded(message));
         message.setJMSType("ä".repeat(32_768));
-        assertThrows(MessageFormatException.class, () -> Wire.encoded(message));
+        assertThrows(MessageFormatException.class, () -> MessageRoundTrip.encoded(message));
         message.setJMSType("ä".repeat(32_767));
         message.setJMSCorrelationIDAsBytes(new byte[65_535]);
-        assertThrows(MessageFormatException.class, () -> Wire.encoded(message));
+        assertThrows(MessageFormatException.class, () -> MessageRoundTrip.encoded(message));
         message.setJMSCorrelationIDAsBytes(new byte[65_534]);
         message.setIntProperty("x".repeat(65_535), 1);
-        assertThrows(MessageFormatException.class, () -> Wire.encoded(message));
+        assertThrows(MessageFormatException.class, () -> MessageRoundTrip.encoded(message));
         message.clearProperties();
         message.setIntProperty("x".repeat(65_534), 1);
 
-        assertEquals(1, Wire.received(message).getIntProperty("x".repeat(65_534)));
+        assertEquals(1, MessageRoundTrip.received(message).getIntProperty("x".repeat(65_534)));
     }
 
     @Test
     void shouldHaveConstantReceiveCostForAnyMessageSize() throws JMSException {
-        EponaBytesMessage sent = Messages.bytes();
+        EponaBytesMessage sent = JmsMessageFactory.bytes();
         sent.setStringProperty("property", "x".repeat(1_000_000));
         sent.writeBytes(new byte[4_000_000]);
-        byte[] encoded = Wire.encoded(sent);
-        MessageDecoder decoder = new MessageDecoder();
+        byte[] encoded = MessageRoundTrip.encoded(sent);
+        JmsMessageDecoder decoder = new JmsMessageDecoder();
         decoder.decode(encoded, 0, encoded.length, 1);
 
         long before = allocatedBytes();

@@ -39,7 +39,7 @@ class MessagePropertiesTest {
     }
 
     private static EponaMessage withProperties(Map<String, Object> values) throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         for (Map.Entry<String, Object> entry : values.entrySet()) {
             message.setObjectProperty(entry.getKey(), entry.getValue());
         }
@@ -56,7 +56,7 @@ class MessagePropertiesTest {
 
     @Test
     void shouldCarryEveryKindOfValue() throws JMSException {
-        EponaMessage received = Wire.received(withProperties(everyKind()));
+        EponaMessage received = MessageRoundTrip.received(withProperties(everyKind()));
         Map<String, Object> expected = everyKind();
         expected.put("JMSXDeliveryCount", 1);
 
@@ -67,10 +67,10 @@ class MessagePropertiesTest {
 
     @Test
     void shouldForwardReceivedProperties() throws JMSException {
-        EponaMessage untouched = Wire.received(Wire.received(withProperties(everyKind())));
+        EponaMessage untouched = MessageRoundTrip.received(MessageRoundTrip.received(withProperties(everyKind())));
         assertEquals("grüße \uD83D\uDE00", untouched.getStringProperty("aText"));
 
-        EponaMessage readBefore = Wire.received(untouched);
+        EponaMessage readBefore = MessageRoundTrip.received(untouched);
 
         assertEquals("grüße \uD83D\uDE00", readBefore.getStringProperty("aText"));
         assertEquals(everyKind().size() + 1, propertiesOf(readBefore).size());
@@ -78,7 +78,7 @@ class MessagePropertiesTest {
 
     @Test
     void shouldBeReadOnlyAfterReceiptUntilCleared() throws JMSException {
-        EponaMessage received = Wire.received(withProperties(Map.of("a", 1)));
+        EponaMessage received = MessageRoundTrip.received(withProperties(Map.of("a", 1)));
 
         assertThrows(MessageNotWriteableException.class, () -> received.setIntProperty("b", 2));
         assertThrows(MessageNotWriteableException.class, () -> received.setObjectProperty("a", null));
@@ -87,26 +87,26 @@ class MessagePropertiesTest {
         assertFalse(received.getPropertyNames().hasMoreElements());
         received.setIntProperty("b", 2);
 
-        assertEquals(Map.of("b", 2, "JMSXDeliveryCount", 1), propertiesOf(Wire.received(received)));
+        assertEquals(Map.of("b", 2, "JMSXDeliveryCount", 1), propertiesOf(MessageRoundTrip.received(received)));
     }
 
     @Test
     void shouldOfferTheDeliveryCountOfAReceivedMessage() throws JMSException {
-        EponaMessage received = Wire.decoded(Wire.encoded(Messages.empty()), 3);
+        EponaMessage received = MessageRoundTrip.decoded(MessageRoundTrip.encoded(JmsMessageFactory.empty()), 3);
 
         assertEquals(3, received.getIntProperty("JMSXDeliveryCount"));
         assertEquals("3", received.getStringProperty("JMSXDeliveryCount"));
         assertTrue(received.propertyExists("JMSXDeliveryCount"));
         assertEquals(List.of("JMSXDeliveryCount"), Collections.list(received.getPropertyNames()));
         assertThrows(MessageFormatException.class, () -> received.getBooleanProperty("JMSXDeliveryCount"));
-        assertFalse(Messages.empty().propertyExists("JMSXDeliveryCount"));
-        assertNull(Messages.empty().getObjectProperty("JMSXDeliveryCount"));
+        assertFalse(JmsMessageFactory.empty().propertyExists("JMSXDeliveryCount"));
+        assertNull(JmsMessageFactory.empty().getObjectProperty("JMSXDeliveryCount"));
     }
 
     @ParameterizedTest
     @NullAndEmptySource
     void shouldRefuseToSetAPropertyWithoutAName(String name) throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
 
         assertThrows(IllegalArgumentException.class, () -> message.setStringProperty(name, "x"));
         assertThrows(IllegalArgumentException.class, () -> message.setBooleanProperty(name, true));
@@ -149,7 +149,7 @@ class MessagePropertiesTest {
                 "JMS"
             })
     void shouldRejectNamesThatSelectorsCannotReferToOrThatAreReserved(String name) {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
 
         JMSException refused = assertThrows(MessageFormatException.class, () -> message.setIntProperty(name, 1));
 
@@ -159,16 +159,16 @@ class MessagePropertiesTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "_", "$", "a1", "NULLS", "ORDER", "JMSXGroupSeq", "JMS_other_Flag", "jmsType"})
     void shouldAcceptOtherNames(String name) throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
 
         message.setIntProperty(name, 1);
 
-        assertEquals(1, Wire.received(message).getIntProperty(name));
+        assertEquals(1, MessageRoundTrip.received(message).getIntProperty(name));
     }
 
     @Test
     void shouldRejectValuesOfOtherClasses() {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         for (Object value : new Object[] {'c', new byte[1], new Object(), List.of()}) {
             assertThrows(MessageFormatException.class, () -> message.setObjectProperty("a", value));
         }
@@ -176,7 +176,7 @@ class MessagePropertiesTest {
 
     @Test
     void shouldTreatUnsetPropertiesAsNull() throws JMSException {
-        EponaMessage message = Messages.empty();
+        EponaMessage message = JmsMessageFactory.empty();
         message.setStringProperty("isNull", null);
         for (String name : new String[] {"isNull", "isAbsent"}) {
             assertNull(message.getStringProperty(name));

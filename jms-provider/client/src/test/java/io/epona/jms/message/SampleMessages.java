@@ -17,32 +17,32 @@ final class SampleMessages {
     /** The messages by the name of their kind. */
     static Map<String, EponaMessage> all() throws JMSException {
         Map<String, EponaMessage> messages = new LinkedHashMap<>();
-        messages.put("empty", Messages.empty());
-        EponaMessage complete = Messages.empty();
+        messages.put("empty", JmsMessageFactory.empty());
+        EponaMessage complete = JmsMessageFactory.empty();
         setHeaders(complete);
         setProperties(complete);
         messages.put("headers-and-properties", complete);
-        EponaTextMessage text = Messages.text();
+        EponaTextMessage text = JmsMessageFactory.text();
         text.setText("grüße \uD83D\uDE00");
         text.setJMSCorrelationIDAsBytes(new byte[] {1, 0, -1});
         messages.put("text", text);
-        EponaBytesMessage bytes = Messages.bytes();
+        EponaBytesMessage bytes = JmsMessageFactory.bytes();
         bytes.writeInt(0x01020304);
         bytes.writeUTF("ü");
         messages.put("bytes", bytes);
-        EponaMapMessage map = Messages.map();
+        EponaMapMessage map = JmsMessageFactory.map();
         for (Object value : values()) {
             map.setObject("entry " + value.getClass().getSimpleName(), value);
         }
         map.setString("null", null);
         messages.put("map", map);
-        EponaStreamMessage stream = Messages.stream();
+        EponaStreamMessage stream = JmsMessageFactory.stream();
         for (Object value : values()) {
             stream.writeObject(value);
         }
         stream.writeObject(null);
         messages.put("stream", stream);
-        EponaObjectMessage object = Messages.object();
+        EponaObjectMessage object = JmsMessageFactory.object();
         object.setObject(new int[] {1, 2, 3});
         messages.put("object", object);
         return messages;

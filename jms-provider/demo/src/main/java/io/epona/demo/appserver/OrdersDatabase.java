@@ -17,18 +17,18 @@ record OrdersDatabase(Path driver, Path file) {
 
     /** The archive of H2 in the directory {@code database} beside that of a server which brings none. */
     static Path driverBeside(Path home) throws IOException {
-        return ServerDemoSettings.only(home.resolveSibling("database"), "h2-*.jar");
+        return ApplicationServerDemoSettings.only(home.resolveSibling("database"), "h2-*.jar");
     }
 
     void create() throws IOException, InterruptedException {
-        ask("CREATE TABLE orders (id VARCHAR(40))");
+        execute("CREATE TABLE orders (id VARCHAR(40))");
     }
 
     /** Returns what the database's shell prints. */
-    String ask(String statement) throws IOException, InterruptedException {
+    String execute(String statement) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String url = "jdbc:h2:file:" + file + ";AUTO_SERVER=TRUE";
-        return ServerProcess.run(new ProcessBuilder(
+        return ApplicationServerProcess.run(new ProcessBuilder(
                 java,
                 LOOPBACK,
                 "-cp",

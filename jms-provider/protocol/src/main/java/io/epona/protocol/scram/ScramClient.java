@@ -50,8 +50,8 @@ public final class ScramClient {
         authMessage = firstBare + "," + challenge + "," + withoutProof;
         ScramKeys keys = source.keys(salt, iterations);
         serverKey = keys.serverKey();
-        byte[] signature = Hashing.hmac(Hashing.hash(keys.clientKey()), authMessage);
-        return withoutProof + ",p=" + ScramFields.base64(Hashing.xor(keys.clientKey(), signature));
+        byte[] signature = ScramFunctions.hmac(ScramFunctions.hash(keys.clientKey()), authMessage);
+        return withoutProof + ",p=" + ScramFields.base64(ScramFunctions.xor(keys.clientKey(), signature));
     }
 
     private static int iterations(String text) throws ScramException {
@@ -66,7 +66,7 @@ public final class ScramClient {
     /** @throws ScramException if the server's signature is wrong, so that it may be an impostor */
     public void checkServer(String serverFinal) throws ScramException {
         byte[] signature = ScramFields.bytes(ScramFields.value(serverFinal, 0, 'v'), 'v');
-        if (serverKey == null || !MessageDigest.isEqual(signature, Hashing.hmac(serverKey, authMessage))) {
+        if (serverKey == null || !MessageDigest.isEqual(signature, ScramFunctions.hmac(serverKey, authMessage))) {
             throw new ScramException("server could not prove that it knows the user");
         }
     }

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * matches it. Thread-safe.
  */
 public final class ScramDecoys {
-    private final byte[] secret = new byte[Hashing.LENGTH];
+    private final byte[] secret = new byte[ScramFunctions.LENGTH];
     private final int iterations;
 
     /** @param iterations the iteration count of real users */
@@ -19,8 +19,8 @@ public final class ScramDecoys {
 
     /** The verifier of an unknown user. */
     public ScramVerifier of(String user) {
-        byte[] salt = Arrays.copyOf(Hashing.hmac(secret, "salt " + user), ScramVerifier.SALT_LENGTH);
+        byte[] salt = Arrays.copyOf(ScramFunctions.hmac(secret, "salt " + user), ScramVerifier.SALT_LENGTH);
         // Nobody knows the key that has this hash.
-        return new ScramVerifier(iterations, salt, Hashing.hmac(secret, "stored " + user), new byte[Hashing.LENGTH]);
+        return new ScramVerifier(iterations, salt, ScramFunctions.hmac(secret, "stored " + user), new byte[ScramFunctions.LENGTH]);
     }
 }

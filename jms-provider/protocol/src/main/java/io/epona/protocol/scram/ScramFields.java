@@ -19,12 +19,12 @@ final class ScramFields {
     }
 
     /** The value of an attribute that must be at this index. */
-    static String value(String message, int place, char attribute) throws ScramException {
+    static String value(String message, int index, char attribute) throws ScramException {
         String[] fields = message.split(",", -1);
-        if (place >= fields.length || !fields[place].startsWith(attribute + "=") || fields[place].length() == 2) {
-            throw new ScramException("attribute missing: attribute=" + attribute + " place=" + (place + 1));
+        if (index >= fields.length || !fields[index].startsWith(attribute + "=") || fields[index].length() == 2) {
+            throw new ScramException("attribute missing: attribute=" + attribute + " place=" + (index + 1));
         }
-        return fields[place].substring(2);
+        return fields[index].substring(2);
     }
 
     static byte[] bytes(String base64, char attribute) throws ScramException {

@@ -58,12 +58,12 @@ public final class ScramServer {
             throw new ScramException("proof belongs to another attempt");
         }
         byte[] proof = ScramFields.bytes(ScramFields.value(clientFinal, 2, 'p'), 'p');
-        if (proof.length != Hashing.LENGTH) {
+        if (proof.length != ScramFunctions.LENGTH) {
             throw new ScramException("proof has a wrong length: length=" + proof.length);
         }
         String authMessage = clientFirstBare + "," + challenge + ",c=" + binding + ",r=" + nonce;
-        byte[] clientKey = Hashing.xor(proof, Hashing.hmac(verifier.storedKey(), authMessage));
-        boolean isRight = MessageDigest.isEqual(Hashing.hash(clientKey), verifier.storedKey());
-        return isRight ? "v=" + ScramFields.base64(Hashing.hmac(verifier.serverKey(), authMessage)) : null;
+        byte[] clientKey = ScramFunctions.xor(proof, ScramFunctions.hmac(verifier.storedKey(), authMessage));
+        boolean isRight = MessageDigest.isEqual(ScramFunctions.hash(clientKey), verifier.storedKey());
+        return isRight ? "v=" + ScramFields.base64(ScramFunctions.hmac(verifier.serverKey(), authMessage)) : null;
     }
 }

@@ -38,7 +38,7 @@ public record Beginning(long position, String messageId) {
         try {
             // Relative to the epoch, an age parses to a negative time.
             long micros = TimeUnit.MILLISECONDS.toMicros(
-                    PastTime.parse(text, Instant.EPOCH).toEpochMilli());
+                    TimeArgumentParser.parse(text, Instant.EPOCH).toEpochMilli());
             return new Beginning(text.startsWith("-") ? micros : Math.max(OLDEST + 1, micros), null);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(e.getMessage() + ",start,end,ID:...", e);

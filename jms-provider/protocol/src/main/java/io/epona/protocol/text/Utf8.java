@@ -24,14 +24,14 @@ public final class Utf8 {
 
     /** Encodes a string. */
     public static byte[] encode(String text) {
-        return isWhole(text) ? text.getBytes(StandardCharsets.UTF_8) : encodeHalves(text);
+        return isWellFormed(text) ? text.getBytes(StandardCharsets.UTF_8) : encodeWithSurrogates(text);
     }
 
     /** Whether all surrogates are paired. For a Latin-1 string the JIT compiler eliminates the loop. */
-    public static boolean isWhole(String text) {
+    public static boolean isWellFormed(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
-                if (isHalf(text, i)) {
+                if (isUnpairedSurrogate(text, i)) {
                     return false;
                 }
                 i++;
@@ -41,20 +41,20 @@ public final class Utf8 {
     }
 
     /** Whether a surrogate that does not end a pair is unpaired. */
-    private static boolean isHalf(String text, int index) {
+    private static boolean isUnpairedSurrogate(String text, int index) {
         boolean isPair =
                 index + 1 < text.length() && Character.isSurrogatePair(text.charAt(index), text.charAt(index + 1));
         return !isPair;
     }
 
-    private static byte[] encodeHalves(String text) {
+    private static byte[] encodeWithSurrogates(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() + HALF_LENGTH);
         int wholeStart = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!Character.isSurrogate(c)) {
                 continue;
-            } else if (!isHalf(text, i)) {
+            } else if (!isUnpairedSurrogate(text, i)) {
                 i++;
                 continue;
             }
@@ -94,7 +94,7 @@ public final class Utf8 {
     /** Decodes a range of bytes; malformed input becomes U+FFFD. */
     public static String decode(byte[] bytes, int offset, int length) {
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
-        return text.indexOf(REPLACEMENT) < 0 ? text : decodeHalves(bytes, offset, length);
+        return text.indexOf(REPLACEMENT) < 0 ? text : decodeWithSurrogates(bytes, offset, length);
     }
 
     /** Decodes bytes, or returns null unless {@link #encode} would produce exactly these. */
@@ -103,12 +103,12 @@ public final class Utf8 {
         return Arrays.equals(bytes, encode(text)) ? text : null;
     }
 
-    private static String decodeHalves(byte[] bytes, int offset, int length) {
+    private static String decodeWithSurrogates(byte[] bytes, int offset, int length) {
         int end = offset + length;
         int wholeStart = offset;
         StringBuilder text = new StringBuilder(length);
         for (int i = offset; i <= end - HALF_LENGTH; i++) {
-            if (isHalf(bytes, i)) {
+            if (isUnpairedSurrogate(bytes, i)) {
                 text.append(new String(bytes, wholeStart, i - wholeStart, StandardCharsets.UTF_8));
                 text.append((char) (0xD000 | (bytes[i + 1] & 0x3F) << 6 | bytes[i + 2] & 0x3F));
                 wholeStart = i + HALF_LENGTH;
@@ -119,7 +119,7 @@ public final class Utf8 {
                 .toString();
     }
 
-    private static boolean isHalf(byte[] bytes, int index) {
+    private static boolean isUnpairedSurrogate(byte[] bytes, int index) {
         int second = bytes[index + 1] & 0xFF;
         int third = bytes[index + 2] & 0xFF;
         return bytes[index] == HALF_FIRST && second >= HALF_SECOND && second < 0xC0 && third >= 0x80 && third < 0xC0;

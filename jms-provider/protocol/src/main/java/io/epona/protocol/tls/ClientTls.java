@@ -29,7 +29,7 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
      * @throws TlsException if one of the files cannot be used
      */
     public SSLEngine engine(String host, int port) throws TlsException {
-        SSLContext source = context == null ? context(files, Trust.read(files)) : context;
+        SSLContext source = context == null ? context(files, ExplainingTrustVerifier.read(files)) : context;
         SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
@@ -43,15 +43,15 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
     }
 
     /** @param trust null to request no certificate from the peer */
-    static SSLContext context(TlsFiles files, Trust trust) throws TlsException {
+    static SSLContext context(TlsFiles files, ExplainingTrustVerifier trust) throws TlsException {
         try {
             KeyManager[] keys =
-                    files.certificate() == null ? null : Identity.read(files).keyManagers();
+                    files.certificate() == null ? null : TlsKeyMaterial.read(files).keyManagers();
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust == null ? null : new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new TlsException(files.certificate(), Trust.explained(e), e);
+            throw new TlsException(files.certificate(), ExplainingTrustVerifier.explained(e), e);
         }
     }
 }

@@ -41,7 +41,7 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
             throw new TlsException("client certificates and trusted CAs must be configured together:"
                     + " clientCertificates=" + clients.label() + " trust=" + files.trust());
         }
-        return new FollowingContext(new FollowingContext.Current(this));
+        return new ReloadingSslContext(new ReloadingSslContext.Current(this));
     }
 
     /**
@@ -50,7 +50,7 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
      * @throws TlsException if it cannot be used
      */
     public List<String> hosts() throws TlsException {
-        return CertificateNames.hosts(Identity.read(files).chain().get(0));
+        return CertificateNames.hosts(TlsKeyMaterial.read(files).chain().get(0));
     }
 
     /**
@@ -59,7 +59,7 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
      * @throws TlsException if the certificate cannot be used, for example because it has expired
      */
     public Instant validUntil() throws TlsException {
-        return Identity.read(files).chain().stream()
+        return TlsKeyMaterial.read(files).chain().stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
                 .orElseThrow();

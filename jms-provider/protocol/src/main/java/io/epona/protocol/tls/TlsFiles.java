@@ -1,6 +1,6 @@
 package io.epona.protocol.tls;
 
-import io.epona.protocol.text.TextLines;
+import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public record TlsFiles(Path certificate, Path key, Path passwordFile, Path trust
         if (passwordFile == null) {
             return null;
         }
-        try (TextLines lines = TextLines.of(passwordFile)) {
+        try (TextLineReader lines = TextLineReader.of(passwordFile)) {
             String first = lines.next();
             if (first == null || first.isEmpty()) {
                 throw new TlsException(passwordFile, "no password on its first line");

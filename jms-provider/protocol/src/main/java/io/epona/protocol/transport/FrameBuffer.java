@@ -20,7 +20,7 @@ public final class FrameBuffer {
     private static final int CHUNK_LENGTH = 64 * 1024;
 
     /** Null to use Netty's pool. */
-    private final FrameMemory memory;
+    private final FrameBufferPool memory;
 
     /** Null for none. */
     private final OutboundBudget budget;
@@ -36,11 +36,11 @@ public final class FrameBuffer {
     }
 
     /** @param memory for a buffer that any thread may fill */
-    public FrameBuffer(FrameMemory memory) {
+    public FrameBuffer(FrameBufferPool memory) {
         this(memory, null);
     }
 
-    private FrameBuffer(FrameMemory memory, OutboundBudget budget) {
+    private FrameBuffer(FrameBufferPool memory, OutboundBudget budget) {
         this.memory = memory;
         this.budget = budget;
     }
@@ -54,14 +54,14 @@ public final class FrameBuffer {
         if (budget != null) {
             budget.charge(chunkLength);
         }
-        if (memory != null && chunkLength <= FrameMemory.MAX_LENGTH) {
+        if (memory != null && chunkLength <= FrameBufferPool.MAX_LENGTH) {
             return memory.take(chunkLength);
         }
-        boolean isBare = ThreadTraces.areNone();
+        boolean isBare = NettyThreadLocals.areNone();
         try {
             return PooledByteBufAllocator.DEFAULT.directBuffer(chunkLength);
         } finally {
-            ThreadTraces.clear(isBare);
+            NettyThreadLocals.clear(isBare);
         }
     }
 
@@ -128,15 +128,15 @@ public final class FrameBuffer {
      *
      * @return whether everything was written; if not, {@link #writeTo} sends the rest
      */
-    public boolean writeHere(FrameLink link) {
+    public boolean tryWriteDirectly(FrameLink link) {
         while (!full.isEmpty()) {
-            if (!writeHere(link, full.peek())) {
+            if (!tryWriteDirectly(link, full.peek())) {
                 return false;
             }
             full.poll();
         }
         if (current != null) {
-            if (!writeHere(link, current)) {
+            if (!tryWriteDirectly(link, current)) {
                 return false;
             }
             current = null;
@@ -144,9 +144,9 @@ public final class FrameBuffer {
         return true;
     }
 
-    private boolean writeHere(FrameLink link, ByteBuf buffer) {
+    private boolean tryWriteDirectly(FrameLink link, ByteBuf buffer) {
         int bufferLength = buffer.readableBytes();
-        boolean isTaken = link.writeHere(buffer);
+        boolean isTaken = link.tryWriteDirectly(buffer);
         if (isTaken) {
             length -= bufferLength;
         }

@@ -17,7 +17,7 @@ public interface FrameLink {
      *
      * @return whether the link took ownership of the buffer; if not, pass it to {@link #write}
      */
-    boolean writeHere(ByteBuf frames);
+    boolean tryWriteDirectly(ByteBuf frames);
 
     /** Whether the peer reads fast enough for more to be written. Any thread. */
     boolean isWritable();
@@ -39,23 +39,23 @@ public interface FrameLink {
      * @param limit the maximum number of links on the socket
      * @return false if that is not possible; then no listener is created, and a new socket is needed
      */
-    default boolean openBeside(int limit, Function<FrameLink, FrameListener> listeners) {
+    default boolean openOnSameSocket(int limit, Function<FrameLink, FrameListener> listeners) {
         return false;
     }
 
     /** Whether both links share a socket, so that the peer receives their frames in write order. Any thread. */
-    default boolean isBeside(FrameLink other) {
+    default boolean sharesSocketWith(FrameLink other) {
         return other == this;
     }
 
     /** Stops further links from sharing the socket, because the peer may be about to close it. Event loop only. */
-    default void closeToOthers() {}
+    default void stopSharing() {}
 
     /** Flushes and closes. Any thread; idempotent. */
     void close();
 
     /** Flushes, then closes the socket with all its links. Event loop only. */
-    default void closeWithOthers() {
+    default void closeSocket() {
         close();
     }
 

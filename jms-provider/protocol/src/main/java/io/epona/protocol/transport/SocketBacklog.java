@@ -6,11 +6,11 @@ import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 
 /** The data written to a socket that has not reached the kernel yet. Event loop only. */
 final class SocketBacklog implements OutboundBudget.Backlog, ChannelOutboundBuffer.MessageProcessor {
-    private final TcpSocket socket;
+    private final MultiplexedSocket socket;
     private final Channel channel;
     private long capacity;
 
-    SocketBacklog(TcpSocket socket, Channel channel) {
+    SocketBacklog(MultiplexedSocket socket, Channel channel) {
         this.socket = socket;
         this.channel = channel;
     }

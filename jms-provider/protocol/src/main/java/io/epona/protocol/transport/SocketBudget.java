@@ -16,9 +16,9 @@ final class SocketBudget {
     /** For handshakes, and as many again for administrators. */
     private final int reserve;
     /** Oldest first. */
-    private final Set<TcpSocket> handshaking = new LinkedHashSet<>();
+    private final Set<MultiplexedSocket> handshaking = new LinkedHashSet<>();
 
-    private final Set<TcpSocket> established = new HashSet<>();
+    private final Set<MultiplexedSocket> established = new HashSet<>();
 
     SocketBudget(int limit) {
         this.limit = limit;
@@ -26,28 +26,28 @@ final class SocketBudget {
     }
 
     /** Beyond the limit, closes the oldest socket that has not completed its handshake. */
-    void onAccepted(TcpSocket socket) {
+    void onAccepted(MultiplexedSocket socket) {
         handshaking.add(socket);
         if (handshaking.size() + established.size() > limit) {
-            TcpSocket oldest = handshaking.iterator().next();
+            MultiplexedSocket oldest = handshaking.iterator().next();
             handshaking.remove(oldest);
-            oldest.refuse(ErrorCode.TOO_MANY_CONNECTIONS, "too many sockets for the open file limit: limit=" + limit);
+            oldest.reject(ErrorCode.TOO_MANY_CONNECTIONS, "too many sockets for the open file limit: limit=" + limit);
             oldest.drop();
         }
     }
 
     /** Whether a connection may be established on a socket. */
-    boolean admits(TcpSocket socket, boolean isAdministrator) {
+    boolean admits(MultiplexedSocket socket, boolean isAdministrator) {
         return established.contains(socket) || established.size() < establishedLimit(isAdministrator);
     }
 
-    void onEstablished(TcpSocket socket) {
+    void onEstablished(MultiplexedSocket socket) {
         if (handshaking.remove(socket)) {
             established.add(socket);
         }
     }
 
-    void onClosed(TcpSocket socket) {
+    void onClosed(MultiplexedSocket socket) {
         handshaking.remove(socket);
         established.remove(socket);
     }

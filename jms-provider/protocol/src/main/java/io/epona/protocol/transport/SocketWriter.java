@@ -114,9 +114,9 @@ final class SocketWriter {
         channel.flush();
     }
 
-    /** See {@link FrameLink#writeHere}. Any thread. */
-    boolean writeHere(int link, ByteBuf frames) {
-        if (isBusy || !(channel instanceof ClientChannel socket) || !lock.tryLock()) {
+    /** See {@link FrameLink#tryWriteDirectly}. Any thread. */
+    boolean tryWriteDirectly(int link, ByteBuf frames) {
+        if (isBusy || !(channel instanceof DirectWriteSocketChannel socket) || !lock.tryLock()) {
             return false;
         }
         try {
@@ -130,7 +130,7 @@ final class SocketWriter {
         }
     }
 
-    private void writeSome(ClientChannel socket, ByteBuf frames) {
+    private void writeSome(DirectWriteSocketChannel socket, ByteBuf frames) {
         try {
             frames.skipBytes(socket.write(frames.internalNioBuffer(frames.readerIndex(), frames.readableBytes())));
         } catch (IOException e) {

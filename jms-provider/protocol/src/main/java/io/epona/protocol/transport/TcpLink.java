@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 
 /** One of the links multiplexed over a socket. Its state belongs to the socket's event loop. */
 final class TcpLink implements FrameLink {
-    private final TcpSocket socket;
+    private final MultiplexedSocket socket;
     private final int number;
     private final FrameListener listener;
     private int maxFrameLength = Protocol.MAX_HANDSHAKE_FRAME_LENGTH;
@@ -19,7 +19,7 @@ final class TcpLink implements FrameLink {
     private boolean isTouched;
 
     /** @param number identifies the link within its socket */
-    TcpLink(TcpSocket socket, int number, Function<FrameLink, FrameListener> listeners) {
+    TcpLink(MultiplexedSocket socket, int number, Function<FrameLink, FrameListener> listeners) {
         this.socket = socket;
         this.number = number;
         listener = listeners.apply(this);
@@ -52,9 +52,9 @@ final class TcpLink implements FrameLink {
         return isFirst;
     }
 
-    /** See {@link FrameListener#outlook}. */
-    Outlook outlook() {
-        return listener.outlook();
+    /** See {@link FrameListener#cachePrefetcher}. */
+    CachePrefetcher cachePrefetcher() {
+        return listener.cachePrefetcher();
     }
 
     void onFramesEnd() {
@@ -85,8 +85,8 @@ final class TcpLink implements FrameLink {
     }
 
     @Override
-    public boolean writeHere(ByteBuf frames) {
-        return socket.writeHere(this, frames);
+    public boolean tryWriteDirectly(ByteBuf frames) {
+        return socket.tryWriteDirectly(this, frames);
     }
 
     @Override
@@ -114,18 +114,18 @@ final class TcpLink implements FrameLink {
     }
 
     @Override
-    public boolean openBeside(int limit, Function<FrameLink, FrameListener> listeners) {
+    public boolean openOnSameSocket(int limit, Function<FrameLink, FrameListener> listeners) {
         return socket.open(limit, listeners);
     }
 
     @Override
-    public boolean isBeside(FrameLink other) {
+    public boolean sharesSocketWith(FrameLink other) {
         return other instanceof TcpLink that && that.socket == socket;
     }
 
     @Override
-    public void closeToOthers() {
-        socket.openNoMore();
+    public void stopSharing() {
+        socket.stopSharing();
     }
 
     @Override
@@ -134,7 +134,7 @@ final class TcpLink implements FrameLink {
     }
 
     @Override
-    public void closeWithOthers() {
+    public void closeSocket() {
         socket.closeAll();
     }
 

@@ -20,7 +20,7 @@ final class TlsRecords {
      * Whether a client's first bytes, in little-endian order, start a TLS handshake. An Epona frame never starts this
      * way.
      */
-    static boolean isBegin(int bytes) {
+    static boolean isClientHello(int bytes) {
         return (bytes & 0xFF) == HANDSHAKE && (bytes >> 8 & 0xFF) == VERSION && (bytes >> 16 & 0xFF) != 0;
     }
 

@@ -83,8 +83,8 @@ public final class Transports {
     }
 
     /** Creates a client event loop with a daemon thread of this name. The caller shuts it down. */
-    public static ClientLoop newClientLoop(String threadName) {
-        return new ClientLoop(threadName);
+    public static ClientEventLoop newClientLoop(String threadName) {
+        return new ClientEventLoop(threadName);
     }
 
     /** Submits a task to an event loop; returns false if the loop has shut down. */
@@ -126,7 +126,7 @@ public final class Transports {
      */
     public static Future<Void> connect(InetSocketAddress address, int timeoutMs, Endpoint endpoint) {
         ChannelInitializer<Channel> socket = new LinkInitializer(true, endpoint, null);
-        return connect(address, timeoutMs, endpoint.loop(), () -> new ClientChannel(endpoint.loop()), socket);
+        return connect(address, timeoutMs, endpoint.loop(), () -> new DirectWriteSocketChannel(endpoint.loop()), socket);
     }
 
     /**
@@ -143,14 +143,14 @@ public final class Transports {
                 // Checking certificates takes long, and all connections of the process share the event loop.
                 SslHandler tls = new SslHandler(
                         engine,
-                        task -> BareThreads.newThread(task, "epona-client-tls").start());
+                        task -> IsolatedThreads.newThread(task, "epona-client-tls").start());
                 tls.setHandshakeTimeoutMillis(timeoutMs);
                 channel.pipeline()
                         .addLast(
                                 new TlsResponseCheck(),
                                 tls,
-                                new TlsOpening(
-                                        tls, new TcpSocket(true, endpoint.listeners(), endpoint.budgets()), outcome));
+                                new TlsHandshakeGate(
+                                        tls, new MultiplexedSocket(true, endpoint.listeners(), endpoint.budgets()), outcome));
             }
         };
         // No direct writes from other threads: they would bypass the encryption.
@@ -229,9 +229,9 @@ public final class Transports {
 
         @Override
         protected void initChannel(Channel channel) {
-            TcpSocket socket = new TcpSocket(isClient, endpoint.listeners(), endpoint.budgets());
+            MultiplexedSocket socket = new MultiplexedSocket(isClient, endpoint.listeners(), endpoint.budgets());
             if (tls != null) {
-                channel.pipeline().addLast(new TlsEntrance(tls, socket));
+                channel.pipeline().addLast(new TlsDetector(tls, socket));
             }
             channel.pipeline().addLast(socket);
         }

@@ -74,7 +74,7 @@ final class VmLink implements FrameLink, OutboundBudget.Backlog {
     }
 
     @Override
-    public boolean writeHere(ByteBuf frames) {
+    public boolean tryWriteDirectly(ByteBuf frames) {
         return false;
     }
 
@@ -111,11 +111,11 @@ final class VmLink implements FrameLink, OutboundBudget.Backlog {
         long after = unreadBytes.addAndGet(-length);
         if (after <= LOW_WATER_MARK && after + length > LOW_WATER_MARK) {
             // If the loop has ended, nobody waits to write.
-            Transports.execute(loop, this::tellWritable);
+            Transports.execute(loop, this::notifyWritable);
         }
     }
 
-    private void tellWritable() {
+    private void notifyWritable() {
         if (!isClosed) {
             listener.onWritabilityChanged();
         }

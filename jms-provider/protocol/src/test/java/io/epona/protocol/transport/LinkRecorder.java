@@ -81,7 +81,7 @@ final class LinkRecorder implements FrameListener {
     /** Writes on this thread if possible. */
     void writeHere(byte[]... sent) throws InterruptedException {
         FrameBuffer buffer = fill(sent);
-        if (!buffer.writeHere(link())) {
+        if (!buffer.tryWriteDirectly(link())) {
             write(buffer);
         }
         assertEquals(0, buffer.length());

@@ -83,7 +83,7 @@ class SharedSocketTest {
 
     private boolean open(LinkRecorder beside, int limit, LinkRecorder recorder) throws Exception {
         FrameLink link = beside.link();
-        return on(clientLoop, () -> link.openBeside(limit, recorder::on));
+        return on(clientLoop, () -> link.openOnSameSocket(limit, recorder::on));
     }
 
     /** The two ends of some links on one socket. */
@@ -195,7 +195,7 @@ class SharedSocketTest {
             for (Pair pair : pairs) {
                 pair.server().link().close();
             }
-            pairs.get(0).server().link().closeWithOthers();
+            pairs.get(0).server().link().closeSocket();
             return null;
         });
 
@@ -216,7 +216,7 @@ class SharedSocketTest {
         List<Pair> pairs = connect(2);
 
         on(clientLoop, () -> {
-            pairs.get(0).client().link().closeToOthers();
+            pairs.get(0).client().link().stopSharing();
             return null;
         });
 

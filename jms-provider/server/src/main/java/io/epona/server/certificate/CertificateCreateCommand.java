@@ -1,9 +1,9 @@
 package io.epona.server.certificate;
 
 import io.epona.protocol.Protocol;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "Create a test CA, a broker certificate and client certificates, and print the settings that use them.",
             "Reuses an existing CA in the directory, and overwrites existing certificates."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:certificates created", "1:failed", "2:usage error"})
 final class CertificateCreateCommand implements Callable<Integer> {
@@ -65,16 +65,16 @@ final class CertificateCreateCommand implements Callable<Integer> {
     private int days;
 
     @Override
-    public Integer call() throws CommandException, IOException, InterruptedException, GeneralSecurityException {
+    public Integer call() throws CommandFailedException, IOException, InterruptedException, GeneralSecurityException {
         check("host", hosts, HOST);
         check("client", clients, CLIENT);
-        if (days < 1 || clients.contains(BROKER) || clients.contains(TestAuthority.NAME)) {
+        if (days < 1 || clients.contains(BROKER) || clients.contains(TestCertificateAuthority.NAME)) {
             String reason = days < 1 ? "days must be 1 or more: days=" + days : "name is reserved: client=" + clients;
-            throw new CommandException(ExitCode.USAGE, reason, null);
+            throw new CommandFailedException(CliExitCode.USAGE, reason, null);
         }
         Set<String> names = new LinkedHashSet<>(hosts);
         names.addAll(List.of("localhost", "127.0.0.1", "::1"));
-        TestAuthority authority = TestAuthority.in(directory);
+        TestCertificateAuthority authority = TestCertificateAuthority.in(directory);
         Path broker = authority.issueToHost(BROKER, names, days);
         String uri = "epona+tls://" + names.iterator().next() + ":" + Protocol.DEFAULT_PORT + "?tlsTrust="
                 + text(authority.certificate());
@@ -89,13 +89,13 @@ final class CertificateCreateCommand implements Callable<Integer> {
             out.println(uri + "&tlsCertificate=" + text(authority.issueToUser(client, days)));
         }
         out.flush();
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    private static void check(String option, List<String> names, Pattern form) throws CommandException {
+    private static void check(String option, List<String> names, Pattern form) throws CommandFailedException {
         for (String name : names) {
             if (!form.matcher(name).matches()) {
-                throw new CommandException(ExitCode.USAGE, "name not allowed: " + option + "=" + name, null);
+                throw new CommandFailedException(CliExitCode.USAGE, "name not allowed: " + option + "=" + name, null);
             }
         }
     }

@@ -19,7 +19,7 @@ final class Keytool {
     private Keytool() {}
 
     /** Generates a key pair and certificate in a key store, which is created if missing. Blocks for about a second. */
-    static void makeKey(Path store, String alias, String subject, int days, String... more)
+    static void generateKeyPair(Path store, String alias, String subject, int days, String... more)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
@@ -29,10 +29,10 @@ final class Keytool {
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
+        String output = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
         if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
             process.destroyForcibly();
-            throw new IOException("keytool failed: " + said.strip());
+            throw new IOException("keytool failed: " + output.strip());
         }
     }
 }

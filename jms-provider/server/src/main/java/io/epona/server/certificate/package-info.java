@@ -1,5 +1,5 @@
 /**
  * {@code epona certificate}: a test CA and the certificates that it issues. Entry type: {@link
- * io.epona.server.certificate.TestAuthority}.
+ * io.epona.server.certificate.TestCertificateAuthority}.
  */
 package io.epona.server.certificate;

@@ -1,16 +1,16 @@
 package io.epona.server.cli;
 
-import io.epona.demo.Demo;
+import io.epona.demo.FailoverDemo;
 import io.epona.demo.DemoSettings;
-import io.epona.demo.appserver.ServerDemo;
-import io.epona.demo.appserver.ServerDemoSettings;
+import io.epona.demo.appserver.ApplicationServerDemo;
+import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.Version;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Interruption;
+import io.epona.server.BuildVersion;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,14 +32,14 @@ import picocli.CommandLine.Spec;
             "Put a broker under load, kill it halfway with SIGKILL, restart it, and verify what was delivered.",
             "The broker runs in its own process and temporary directory, which are removed afterwards."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every confirmed message arrived once and in order",
             "1:verification failed, or the broker did not start",
             "2:usage error"
         })
-final class DemoCommand implements Callable<Integer>, Verbose {
+final class DemoCommand implements Callable<Integer>, VerboseCommand {
     private static final int MAX_SIZE = 1 << 20;
 
     @Spec
@@ -96,13 +96,13 @@ final class DemoCommand implements Callable<Integer>, Verbose {
         requireRange("--rate", rate, 0, 1_000_000);
         requireRange("--size", size, 0, MAX_SIZE);
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Epona " + Version.text() + " demo");
+        out.println("Epona " + BuildVersion.text() + " demo");
         if (server != null) {
             return killServer(out);
         }
         DemoSettings settings = new DemoSettings(
                 EponaCli.class.getName(), Duration.ofSeconds(durationSeconds), rate, size, isCluster, isKept);
-        try (Demo demo = new Demo(settings, out)) {
+        try (FailoverDemo demo = new FailoverDemo(settings, out)) {
             return run(demo, demo::run);
         }
     }
@@ -111,20 +111,20 @@ final class DemoCommand implements Callable<Integer>, Verbose {
         if (!server.equals("wildfly")) {
             throw new ParameterException(spec.commandLine(), "no such server: --server=" + server + " known=wildfly");
         }
-        try (ServerDemo demo = new ServerDemo(ServerDemoSettings.wildFly(EponaCli.class), out)) {
+        try (ApplicationServerDemo demo = new ApplicationServerDemo(ApplicationServerDemoSettings.wildFly(EponaCli.class), out)) {
             return run(demo, demo::run);
         }
     }
 
     /** Runs a demo, and returns whether it succeeded. */
-    private interface Show {
+    private interface DemoAction {
         boolean run() throws IOException, InterruptedException;
     }
 
-    private static int run(Closeable demo, Show show) throws IOException, InterruptedException {
-        Interruption interruption = Interruption.arm(() -> close(demo));
+    private static int run(Closeable demo, DemoAction show) throws IOException, InterruptedException {
+        InterruptHook interruption = InterruptHook.arm(() -> close(demo));
         try {
-            return show.run() ? ExitCode.OK : ExitCode.FAILED;
+            return show.run() ? CliExitCode.OK : CliExitCode.FAILED;
         } finally {
             interruption.disarm();
         }

@@ -15,9 +15,9 @@ import io.epona.server.message.ReceiveCommand;
 import io.epona.server.message.SendCommand;
 import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
-import io.epona.server.shell.ErrorLine;
+import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.transaction.TxCommand;
 import io.epona.server.user.UsersCommand;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "epona",
         description = "A Jakarta Messaging 3.1 provider.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -107,17 +107,17 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
             loading.setDaemon(true);
             loading.start();
         }
-        Optional<BrokerRun> plain = PlainRun.read(arguments);
+        Optional<BrokerProcessRunner> plain = FastRunArgumentParser.parse(arguments);
         System.exit(plain.isPresent() ? execute(plain.get()) : execute(arguments));
     }
 
-    private static int execute(BrokerRun run) {
+    private static int execute(BrokerProcessRunner run) {
         PrintWriter err = new PrintWriter(System.err, true);
         LogConfigurator.setLevel(LogLevel.INFO);
         try {
             return run.run(new PrintWriter(System.out, true), err);
         } catch (Exception e) {
-            return ErrorLine.onFailure(e, err);
+            return CommandErrorReporter.onFailure(e, err);
         }
     }
 
@@ -137,8 +137,8 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setAbbreviatedOptionsAllowed(true)
-                .setParameterExceptionHandler(ErrorLine::onUsage)
-                .setExecutionExceptionHandler(ErrorLine::onFailure);
+                .setParameterExceptionHandler(CommandErrorReporter::onUsage)
+                .setExecutionExceptionHandler(CommandErrorReporter::onFailure);
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.epona.server.cli;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -20,14 +20,14 @@ import picocli.CommandLine.Mixin;
             "Reload the users and permissions files. The broker also reloads them automatically when they change.",
             "If a file is invalid, the current settings stay in effect."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:reloaded",
             "1:failed, or a file is invalid; standard error gives the location",
             "2:usage error"
         })
-final class ReloadCommand implements Callable<Integer>, Verbose {
+final class ReloadCommand implements Callable<Integer>, VerboseCommand {
     @Mixin
     private AdminOptions options;
 
@@ -37,11 +37,11 @@ final class ReloadCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.reload();
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

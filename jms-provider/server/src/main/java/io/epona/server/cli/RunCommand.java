@@ -5,12 +5,12 @@ import io.epona.protocol.Protocol;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description =
                 "Run a broker. SIGTERM or Ctrl-C shuts it down gracefully, with all confirmed data on disk.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:stopped by SIGTERM or Ctrl-C",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "2:usage error",
             "3:could not start: directory or address unavailable, or invalid configuration"
         })
-final class RunCommand implements Callable<Integer>, Verbose {
+final class RunCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -49,7 +49,7 @@ final class RunCommand implements Callable<Integer>, Verbose {
     private boolean isPrintConfig;
 
     @ArgGroup
-    private Store store;
+    private StorageOptions store;
 
     @Option(
             names = "--host",
@@ -131,7 +131,7 @@ final class RunCommand implements Callable<Integer>, Verbose {
     @Mixin
     private LogOptions log;
 
-    private static final class Store {
+    private static final class StorageOptions {
         @Option(
                 names = "--data",
                 paramLabel = "DIR",
@@ -148,23 +148,23 @@ final class RunCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, InterruptedException {
+    public Integer call() throws CommandFailedException, InterruptedException {
         log.apply(LogLevel.INFO);
-        Configuration configuration = configuration();
+        ServerConfiguration configuration = configuration();
         PrintWriter out = spec.commandLine().getOut();
         if (isPrintConfig) {
             configuration.lines().forEach(out::println);
             out.flush();
-            return ExitCode.OK;
+            return CliExitCode.OK;
         }
-        return new BrokerRun(configuration, isUntilStdinEnds)
+        return new BrokerProcessRunner(configuration, isUntilStdinEnds)
                 .run(out, spec.commandLine().getErr());
     }
 
-    private Configuration configuration() throws CommandException {
+    private ServerConfiguration configuration() throws CommandFailedException {
         try {
-            Configuration configuration =
-                    configFile == null ? Configuration.defaults() : Configuration.read(configFile);
+            ServerConfiguration configuration =
+                    configFile == null ? ServerConfiguration.defaults() : ServerConfiguration.read(configFile);
             return configuration
                     .override(ConfigKey.HOST, host)
                     .override(ConfigKey.PORT, port)
@@ -179,7 +179,7 @@ final class RunCommand implements Callable<Integer>, Verbose {
                     .override(ConfigKey.DATA, store == null ? null : store.directory)
                     .override(ConfigKey.MEMORY, store == null ? null : store.isMemory);
         } catch (ConfigException e) {
-            throw new CommandException(ExitCode.START_REFUSED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.START_REFUSED, e.getMessage(), e);
         }
     }
 }

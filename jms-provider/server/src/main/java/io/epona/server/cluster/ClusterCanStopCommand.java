@@ -3,11 +3,11 @@ package io.epona.server.cluster;
 import io.epona.broker.replica.ClusterView;
 import io.epona.server.monitor.ClusterFindings;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "can-stop",
         sortOptions = false,
         description = "Check with the leader whether the cluster keeps its quorum if a node stops now.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the node can stop",
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "2:usage error, or no such node",
             "4:the cluster would lose its quorum"
         })
-final class ClusterCanStopCommand implements Callable<Integer>, Verbose {
+final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "NODE", description = "Node number, as in cluster.node.")
     private int node;
 
@@ -44,12 +44,12 @@ final class ClusterCanStopCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
-        ClusterView view = LeaderView.read(options);
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
+        ClusterView view = ClusterStatusQuery.read(options);
         if (node < 0 || node >= view.members().size()) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
                     "no such node: node=" + node + " allowed=0.."
                             + (view.members().size() - 1),
                     null);
@@ -63,13 +63,13 @@ final class ClusterCanStopCommand implements Callable<Integer>, Verbose {
                 fields.put("canStop", canStop);
                 fields.put("remaining", remaining);
                 fields.put("quorum", (long) view.quorum());
-                out.println(Json.of(fields));
+                out.println(JsonWriter.of(fields));
             } else {
                 out.println("node " + node + (canStop ? " can stop" : " cannot stop without losing the quorum")
                         + ": remaining=" + remaining + " quorum=" + view.quorum());
                 ClusterFindings.in(view).forEach(finding -> out.println(finding.line()));
             }
         }
-        return canStop ? ExitCode.OK : ExitCode.INCOMPLETE;
+        return canStop ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 }

@@ -2,11 +2,11 @@ package io.epona.server.cluster;
 
 import io.epona.cluster.NodeDetachment;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "Use this to return to one broker, or to seed a new cluster from a survivor after losing the quorum.",
             "Shut down the old cluster permanently first, or both would deliver the same messages."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:converted",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "2:usage error",
             "4:converted, but the Raft log is damaged, so the latest messages may be missing"
         })
-final class ClusterDetachCommand implements Callable<Integer>, Verbose {
+final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -50,23 +50,23 @@ final class ClusterDetachCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException {
+    public Integer call() throws CommandFailedException {
         log.apply(LogLevel.WARN);
         NodeDetachment.Result result;
         try {
             result = NodeDetachment.run(data);
         } catch (IOException | IllegalStateException e) {
-            throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println(
-                "detached: directory=" + data + " term=" + result.head().place().term() + " batch="
-                        + result.head().place().sequence() + " appliedFromRaftLog=" + result.appliedBatches());
+                "detached: directory=" + data + " term=" + result.head().batchId().term() + " batch="
+                        + result.head().batchId().sequence() + " appliedFromRaftLog=" + result.appliedBatches());
         out.println("the Raft log is no longer needed: " + result.raftLog());
         if (!result.problem().isEmpty()) {
             out.println("! the latest messages may be missing: " + result.problem());
         }
         out.flush();
-        return result.problem().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
+        return result.problem().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 }

@@ -2,15 +2,15 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
-import io.epona.cluster.NodeFormat;
+import io.epona.cluster.NodeFormatVersions;
 import io.epona.server.monitor.ClusterFields;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
-import io.epona.server.text.Table;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
+import io.epona.server.text.AlignedTable;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,10 +37,10 @@ import picocli.CommandLine.Spec;
             "With --url, queries the leader for each node's role, replication lag in bytes, silence and problems.",
             "Without --url, queries the local node that uses --data."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:the cluster has a leader", "1:no leader, or the node is not running", "2:usage error"})
-final class ClusterStatusCommand implements Callable<Integer>, Verbose {
+final class ClusterStatusCommand implements Callable<Integer>, VerboseCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
@@ -62,59 +62,59 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         ParseResult given = spec.commandLine().getParseResult();
         if (!given.hasMatchedOption("--url") && !given.hasMatchedOption("--user")) {
-            return askLocalNode();
+            return queryLocalNode();
         } else if (given.hasMatchedOption("--data")) {
-            throw new CommandException(ExitCode.USAGE, "--data cannot be combined with --url or --user", null);
+            throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --url or --user", null);
         }
-        ClusterView view = LeaderView.read(options);
+        ClusterView view = ClusterStatusQuery.read(options);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            out.println(Json.of(ClusterFields.of(view)));
+            out.println(JsonWriter.of(ClusterFields.of(view)));
         } else {
-            ClusterTable.print(view, out);
+            ClusterStatusTable.print(view, out);
         }
         out.flush();
-        return view.hasQuorum() ? ExitCode.OK : ExitCode.FAILED;
+        return view.hasQuorum() ? CliExitCode.OK : CliExitCode.FAILED;
     }
 
-    private int askLocalNode() throws CommandException {
+    private int queryLocalNode() throws CommandFailedException {
         ClusterStatus status;
         try {
             status = ClusterStatus.read(data, TIMEOUT);
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
-        List<Optional<NodeFormat>> formats =
+        List<Optional<NodeFormatVersions>> formats =
                 status.members().stream().map(ClusterStatus.Member::askFormat).toList();
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            out.println(Json.of(fields(status, formats)));
+            out.println(JsonWriter.of(fields(status, formats)));
         } else {
             out.println(status.leader() < 0 ? "no node leads" : "node " + status.leader() + " leads");
             table(status, formats).lines().forEach(out::println);
             activeVersion(formats).ifPresent(version -> out.println("effects version " + version + " is active"));
         }
         out.flush();
-        return status.leader() < 0 ? ExitCode.FAILED : ExitCode.OK;
+        return status.leader() < 0 ? CliExitCode.FAILED : CliExitCode.OK;
     }
 
     /** The highest that any node reports: a follower may not have the activation yet. */
-    private static Optional<Long> activeVersion(List<Optional<NodeFormat>> formats) {
+    private static Optional<Long> activeVersion(List<Optional<NodeFormatVersions>> formats) {
         return formats.stream()
                 .flatMap(Optional::stream)
-                .filter(format -> format.active() != NodeFormat.NOT_OPEN)
+                .filter(format -> format.active() != NodeFormatVersions.NOT_OPEN)
                 .map(format -> (long) format.active())
                 .max(Long::compare);
     }
 
-    private static Table table(ClusterStatus status, List<Optional<NodeFormat>> formats) {
-        Table table = status.isOfLeader()
-                ? new Table("node", "address", "behind", "silent ms", "supports")
-                : new Table("node", "address", "supports");
+    private static AlignedTable table(ClusterStatus status, List<Optional<NodeFormatVersions>> formats) {
+        AlignedTable table = status.isOfLeader()
+                ? new AlignedTable("node", "address", "behind", "silent ms", "supports")
+                : new AlignedTable("node", "address", "supports");
         for (ClusterStatus.Member member : status.members()) {
             String supported = formats.get(member.number())
                     .map(format -> Integer.toString(format.supported()))
@@ -129,7 +129,7 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
         return table;
     }
 
-    private static Map<String, Object> fields(ClusterStatus status, List<Optional<NodeFormat>> formats) {
+    private static Map<String, Object> fields(ClusterStatus status, List<Optional<NodeFormatVersions>> formats) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", (long) status.node());
         fields.put("leader", (long) status.leader());
@@ -144,7 +144,7 @@ final class ClusterStatusCommand implements Callable<Integer>, Verbose {
     }
 
     private static Map<String, Object> fields(
-            ClusterStatus status, ClusterStatus.Member member, Optional<NodeFormat> format) {
+            ClusterStatus status, ClusterStatus.Member member, Optional<NodeFormatVersions> format) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", (long) member.number());
         fields.put("address", member.address());

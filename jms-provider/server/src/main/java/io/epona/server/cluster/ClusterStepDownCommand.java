@@ -2,13 +2,13 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.monitor.ClusterRows;
+import io.epona.server.monitor.ClusterReportReader;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "Make the leader step down, and wait for a new one. List all nodes in --url.",
             "Rejected if the other nodes do not form a quorum."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:another node is the leader",
@@ -37,14 +37,14 @@ import picocli.CommandLine.Option;
             "2:usage error",
             "4:the leader stepped down, but no new leader responded in time"
         })
-final class ClusterStepDownCommand implements Callable<Integer>, Verbose {
+final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStepDownCommand.class);
 
     @Option(
             names = "--timeout",
             paramLabel = "MS",
             description = "How long to wait for the next leader, in milliseconds (default: ${DEFAULT-VALUE}).")
-    private int timeoutMs = Succession.TIMEOUT_MS;
+    private int timeoutMs = LeadershipTransfer.TIMEOUT_MS;
 
     @Mixin
     private AdminOptions options;
@@ -55,42 +55,42 @@ final class ClusterStepDownCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         if (timeoutMs < 0) {
-            throw new CommandException(ExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);
+            throw new CommandFailedException(CliExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);
         }
         String password = options.broker().password();
         ClusterView.Member former;
         try (EponaAdmin admin = options.connect(password)) {
-            former = LeaderView.read(admin).self();
+            former = ClusterStatusQuery.read(admin).self();
             admin.stepDown(former.term());
         }
-        Succession succession = Succession.await(former, () -> poll(password), Duration.ofMillis(timeoutMs))
-                .orElseThrow(() -> new CommandException(
-                        ExitCode.INCOMPLETE,
+        LeadershipTransfer succession = LeadershipTransfer.await(former, () -> poll(password), Duration.ofMillis(timeoutMs))
+                .orElseThrow(() -> new CommandFailedException(
+                        CliExitCode.INCOMPLETE,
                         "leader stepped down, but no new leader responds; check that --url lists all nodes: node=" + former.node()
                                 + " waitedMs=" + timeoutMs,
                         null));
         Optional<String> failure = succession.failure();
         if (failure.isPresent()) {
-            throw new CommandException(ExitCode.FAILED, failure.get(), null);
+            throw new CommandFailedException(CliExitCode.FAILED, failure.get(), null);
         }
         try (PrintWriter out = options.output()) {
             out.println(
                     options.isJson()
-                            ? Json.of(succession.fields())
+                            ? JsonWriter.of(succession.fields())
                             : "node " + former.node() + " stepped down, node "
                                     + succession.leader().node() + " leads in term "
                                     + succession.leader().term());
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
     /** On a new connection, since a lost one would block for its {@code resumeTimeoutMs}. */
-    private Optional<ClusterView> poll(String password) throws CommandException {
+    private Optional<ClusterView> poll(String password) throws CommandFailedException {
         try (EponaAdmin admin = options.connect(password)) {
-            return ClusterRows.read(admin);
+            return ClusterReportReader.read(admin);
         } catch (JMSException e) {
             LOGGER.debug("no leader responds yet: cause={}", e.getMessage());
             return Optional.empty();

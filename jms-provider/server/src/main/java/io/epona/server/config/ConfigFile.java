@@ -1,6 +1,6 @@
 package io.epona.server.config;
 
-import io.epona.protocol.text.TextLines;
+import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UTFDataFormatException;
@@ -27,7 +27,7 @@ final class ConfigFile {
     static List<Entry> read(Path file) throws ConfigException {
         List<String> lines;
         try {
-            lines = TextLines.all(file);
+            lines = TextLineReader.all(file);
         } catch (UTFDataFormatException e) {
             throw new ConfigException(e.getMessage(), e);
         } catch (IOException e) {
@@ -36,7 +36,7 @@ final class ConfigFile {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             int start = i;
-            if (isSilent(lines.get(i))) {
+            if (isBlankOrComment(lines.get(i))) {
                 continue;
             }
             StringBuilder whole = new StringBuilder(lines.get(i));
@@ -48,7 +48,7 @@ final class ConfigFile {
         return entries;
     }
 
-    private static boolean isSilent(String line) {
+    private static boolean isBlankOrComment(String line) {
         String text = line.stripLeading();
         return text.isEmpty() || text.startsWith("#") || text.startsWith("!");
     }
@@ -82,7 +82,7 @@ final class ConfigFile {
     }
 
     /** Quotes and escapes a value for a configuration file. */
-    static String written(String value) {
+    static String escape(String value) {
         boolean needsQuotes = isQuoted(value) || !value.equals(value.strip());
         return (needsQuotes ? '"' + value + '"' : value).replace("\\", "\\\\");
     }

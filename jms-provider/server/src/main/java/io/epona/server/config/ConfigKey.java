@@ -7,235 +7,235 @@ import java.util.Optional;
 /** The keys of a broker's configuration. Per-destination keys are in {@link DestinationKey}. */
 public enum ConfigKey {
     /** Address. */
-    HOST("host", "127.0.0.1", ValueRule.text(), "host name or address to listen on"),
+    HOST("host", "127.0.0.1", ConfigValueRule.text(), "host name or address to listen on"),
     /** Port. */
-    PORT("port", "" + Protocol.DEFAULT_PORT, ValueRule.number(0, 65_535, ""), "client port; 0: any free port"),
+    PORT("port", "" + Protocol.DEFAULT_PORT, ConfigValueRule.number(0, 65_535, ""), "client port; 0: any free port"),
     /** Address for monitoring. */
     HTTP_HOST(
             "http.host",
             "127.0.0.1",
-            ValueRule.text(),
+            ConfigValueRule.text(),
             "address of the HTTP port; a non-loopback address requires `users` and `tls.certificate`"),
     /** Port for monitoring. */
     HTTP_PORT(
             "http.port",
             "" + (Protocol.DEFAULT_PORT + 1),
-            ValueRule.number(-1, 65_535, ""),
+            ConfigValueRule.number(-1, 65_535, ""),
             "HTTP port for [monitoring](monitoring.md) and the console; 0: any free port; -1: disabled. If"
                     + " unset and in use, any free port"),
     /** Directory. */
-    DATA("data", "epona-data", ValueRule.path(), "data directory, created if missing"),
+    DATA("data", "epona-data", ConfigValueRule.path(), "data directory, created if missing"),
     /** In-memory mode. */
     MEMORY(
             "memory",
             "false",
-            ValueRule.flag(),
+            ConfigValueRule.flag(),
             "keep everything in memory and ignore `data`"),
     /** Default durability level. */
     DURABILITY(
             "durability",
             "fsync",
-            ValueRule.oneOf("fsync", "os", "memory"),
+            ConfigValueRule.oneOf("fsync", "os", "memory"),
             "default [durability level](durability.md#levels) of sends, commits and acknowledgements"),
     /** Users. */
-    USERS("users", "", ValueRule.path(), "[users file](users.md), which enables authentication; without it, all clients are accepted"),
+    USERS("users", "", ConfigValueRule.path(), "[users file](users.md), which enables authentication; without it, all clients are accepted"),
     /** Permissions file. */
     RIGHTS(
             "rights",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "[permissions file](rights.md); without it, every user may send to and receive from any destination"),
     /** Clients without a user. */
     ANONYMOUS(
             "anonymous",
             "",
-            ValueRule.flag(),
+            ConfigValueRule.flag(),
             "also accept anonymous clients when `users` is set; off by default. Without `users`, `true`"
                     + " confirms that open remote access is intended"),
     /** Audit log. */
     AUDIT(
             "audit",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "[audit log](rights.md#audit-log) file; by default, standard error"),
     /** Certificate. */
     TLS_CERTIFICATE(
             "tls.certificate",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "the broker's certificate file, which enables [TLS](tls.md#broker)"),
     /** Key. */
-    TLS_KEY("tls.key", "", ValueRule.path(), "private key file, if the key is not in `tls.certificate`"),
+    TLS_KEY("tls.key", "", ConfigValueRule.path(), "private key file, if the key is not in `tls.certificate`"),
     /** Password of keys and stores. */
     TLS_PASSWORD_FILE(
-            "tls.passwordFile", "", ValueRule.path(), "file whose first line is the password of encrypted keys and keystores"),
+            "tls.passwordFile", "", ConfigValueRule.path(), "file whose first line is the password of encrypted keys and keystores"),
     /** Port for TLS. */
     TLS_PORT(
             "tls.port",
             "",
-            ValueRule.number(0, 65_535, ""),
+            ConfigValueRule.number(0, 65_535, ""),
             "separate TLS port, which leaves `port` plaintext; if unset, `port` serves TLS only"),
     /** Certificates of clients. */
     TLS_CLIENT_CERTIFICATES(
             "tls.clientCertificates",
             "none",
-            ValueRule.oneOf("none", "optional", "required"),
+            ConfigValueRule.oneOf("none", "optional", "required"),
             "whether clients present [certificates](tls.md#client-certificates) (mutual TLS)"),
     /** Trusted CAs for client certificates. */
-    TLS_TRUST("tls.trust", "", ValueRule.path(), "truststore: the CAs that may issue client certificates"),
+    TLS_TRUST("tls.trust", "", ConfigValueRule.path(), "truststore: the CAs that may issue client certificates"),
     /** Resume grace period. */
     RESUME_GRACE_MS(
             "resumeGraceMs",
             "5000",
-            ValueRule.number(0, 3_600_000, "ms"),
+            ConfigValueRule.number(0, 3_600_000, "ms"),
             "grace period for which a disconnected client's unacknowledged messages stay reserved"),
     /** Connections. */
     MAX_CONNECTIONS(
-            "limits.connections", "10000", ValueRule.number(1, 1_000_000, ""), "maximum number of client connections"),
+            "limits.connections", "10000", ConfigValueRule.number(1, 1_000_000, ""), "maximum number of client connections"),
     /** Heap budget. */
     MAX_HEAP(
             "limits.heap",
             "0",
-            ValueRule.number(0, 1L << 50, "bytes"),
+            ConfigValueRule.number(0, 1L << 50, "bytes"),
             "[heap budget](sizing.md) for backlogs, destinations and clients, beyond which producers are"
                     + " rejected; 0: half of the heap"),
     /** Memory. */
     MAX_MEMORY(
             "limits.memory",
             "0",
-            ValueRule.number(0, 1L << 50, "bytes"),
+            ConfigValueRule.number(0, 1L << 50, "bytes"),
             "total size of in-memory messages, beyond which they spill to the journal; 0: a quarter of the heap"),
     /** Transaction. */
     MAX_TRANSACTION(
             "limits.transaction",
             "0",
-            ValueRule.number(0, 1L << 50, "bytes"),
+            ConfigValueRule.number(0, 1L << 50, "bytes"),
             "in-memory size of one transaction, beyond which it spills to the journal; 0: 1 MiB"),
     /** Producer window. */
     PRODUCER_WINDOW(
             "limits.producerWindow",
             "2097152",
-            ValueRule.number(65_536, 1L << 30, "bytes"),
+            ConfigValueRule.number(65_536, 1L << 30, "bytes"),
             "flow-control window: how much a session may send before the broker has processed it"),
     /** XA transaction timeout. */
     TRANSACTION_TIMEOUT_MS(
             "transactions.timeoutMs",
             "300000",
-            ValueRule.number(1, 31_536_000_000L, "ms"),
+            ConfigValueRule.number(1, 31_536_000_000L, "ms"),
             "default XA transaction timeout, from start to prepare"),
     /** Retention of XA outcomes. */
     OUTCOME_RETENTION_MS(
             "transactions.outcomeRetentionMs",
             "3600000",
-            ValueRule.number(1, 31_536_000_000L, "ms"),
+            ConfigValueRule.number(1, 31_536_000_000L, "ms"),
             "how long XA outcomes are retained, and the deduplication state of disconnected producers (the"
                     + " latter for at least two minutes)"),
     /** Segments. */
     SEGMENT_LENGTH(
             "journal.segmentLength",
             "67108864",
-            ValueRule.multiple(65_536, 1L << 30, 4_096, "bytes"),
+            ConfigValueRule.multiple(65_536, 1L << 30, 4_096, "bytes"),
             "size of new journal segments"),
     /** Spare segments. */
     SPARE_SEGMENTS(
             "journal.spareSegments",
             "2",
-            ValueRule.number(0, 64, ""),
+            ConfigValueRule.number(0, 64, ""),
             "number of dropped segments kept for recycling, which is faster than creating files"),
     /** Scrub. */
     SCRUB_RATE(
             "journal.scrubRate",
             "4194304",
-            ValueRule.number(0, 1L << 30, "bytes"),
+            ConfigValueRule.number(0, 1L << 30, "bytes"),
             "maximum read rate per second of the daily [scrub](integrity.md#scrub); 0: disabled"),
     /** Saturation. */
     SATURATION_LENGTH(
             "journal.saturationLength",
             "33554432",
-            ValueRule.number(65_536, 1L << 30, "bytes"),
+            ConfigValueRule.number(65_536, 1L << 30, "bytes"),
             "amount of data waiting for the disk at which producers are blocked"),
     /** Cluster members. */
     CLUSTER_MEMBERS(
             "cluster.members",
             "",
-            ValueRule.text(),
+            ConfigValueRule.text(),
             "the [cluster](cluster.md) nodes, such as `host0:7670,host1:7670,host2:7670`; if unset, the broker"
                     + " is standalone"),
     /** Node. */
     CLUSTER_NODE(
             "cluster.node",
             "",
-            ValueRule.number(0, 6, ""),
+            ConfigValueRule.number(0, 6, ""),
             "this node's zero-based index in `cluster.members`; usually given on the command line"),
     /** Raft log size. */
     CLUSTER_LOG_LENGTH(
             "cluster.logLength",
             "4294967296",
-            ValueRule.number(67_108_864, 1L << 50, "bytes"),
+            ConfigValueRule.number(67_108_864, 1L << 50, "bytes"),
             "maximum size of each node's Raft log; a node that falls behind by more than half of it may have to"
                     + " resync"),
     /** Election timeout. */
     CLUSTER_TIMEOUT_MS(
             "cluster.heartbeatTimeoutMs",
             "1000",
-            ValueRule.number(300, 60_000, "ms"),
+            ConfigValueRule.number(300, 60_000, "ms"),
             "election timeout: how long followers wait for a heartbeat from the leader"),
     /** Frame length. */
     CLUSTER_MTU(
             "cluster.mtu",
             "0",
-            ValueRule.multiple(0, 8_192, 32, "bytes"),
+            ConfigValueRule.multiple(0, 8_192, 32, "bytes"),
             "maximum frame size between nodes, fixed when the cluster is created; 0: 1408, or 8192 on loopback"),
     /** Source ports. */
     CLUSTER_SOURCE_PORTS(
             "cluster.sourcePorts",
             "",
-            ValueRule.text(),
+            ConfigValueRule.text(),
             "range of at least 32 UDP source ports, such as `7680-7711`; if unset, ephemeral ports"),
     /** Certificate of the node. */
     CLUSTER_TLS_CERTIFICATE(
             "cluster.tls.certificate",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "the node's certificate file, which enables [encryption](cluster.md#encryption) between nodes"),
     /** Key of the node. */
     CLUSTER_TLS_KEY(
             "cluster.tls.key",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "private key file, if the key is not in `cluster.tls.certificate`"),
     /** Password of the node's keys and stores. */
     CLUSTER_TLS_PASSWORD_FILE(
             "cluster.tls.passwordFile",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "file whose first line is the password of the node's encrypted keys and keystores"),
     /** Trusted CAs for node certificates. */
     CLUSTER_TLS_TRUST(
             "cluster.tls.trust",
             "",
-            ValueRule.path(),
+            ConfigValueRule.path(),
             "truststore: the CAs that issue node certificates"),
     /** Migration to TLS. */
     CLUSTER_TLS_REQUIRED(
             "cluster.tls.required",
             "true",
-            ValueRule.flag(),
+            ConfigValueRule.flag(),
             "whether a node with a certificate rejects unencrypted traffic; `false` while migrating a cluster"
                     + " to TLS"),
     /** Creation on first use. */
     AUTO_CREATE(
             "destinations.autoCreate",
             "true",
-            ValueRule.flag(),
+            ConfigValueRule.flag(),
             "create queues and topics on first use");
 
     private final String key;
     private final String defaultText;
-    private final ValueRule rule;
+    private final ConfigValueRule rule;
     private final String meaning;
 
-    ConfigKey(String key, String defaultText, ValueRule rule, String meaning) {
+    ConfigKey(String key, String defaultText, ConfigValueRule rule, String meaning) {
         this.key = key;
         this.defaultText = defaultText;
         this.rule = rule;
@@ -252,7 +252,7 @@ public enum ConfigKey {
         return defaultText;
     }
 
-    ValueRule rule() {
+    ConfigValueRule rule() {
         return rule;
     }
 

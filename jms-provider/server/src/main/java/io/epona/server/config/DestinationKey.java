@@ -15,103 +15,103 @@ public enum DestinationKey {
     MAX_DELIVERIES(
             "maxDeliveries",
             "" + DeliveryPolicy.DEFAULT.maxDeliveries(),
-            ValueRule.number(0, DeliveryPolicy.MAX_DELIVERIES, ""),
+            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELIVERIES, ""),
             "delivery attempts before a message is dead-lettered; 0: unlimited"),
     /** Delay. */
     REDELIVERY_DELAY_MS(
             "redeliveryDelayMs",
             "" + DeliveryPolicy.DEFAULT.redeliveryDelayMs(),
-            ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
+            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
             "delay before the first redelivery"),
     /** Backoff. */
     REDELIVERY_BACKOFF(
             "redeliveryBackoff",
             plain(DeliveryPolicy.DEFAULT.redeliveryBackoff()),
-            ValueRule.decimal(1, DeliveryPolicy.MAX_BACKOFF),
+            ConfigValueRule.decimal(1, DeliveryPolicy.MAX_BACKOFF),
             "exponential backoff multiplier for the redelivery delay"),
     /** Longest delay. */
     MAX_REDELIVERY_DELAY_MS(
             "maxRedeliveryDelayMs",
             "" + DeliveryPolicy.DEFAULT.maxRedeliveryDelayMs(),
-            ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
+            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
             "maximum redelivery delay, before jitter"),
     /** Jitter. */
     REDELIVERY_JITTER(
             "redeliveryJitter",
             plain(DeliveryPolicy.DEFAULT.redeliveryJitter()),
-            ValueRule.decimal(0, 1),
+            ConfigValueRule.decimal(0, 1),
             "fraction by which each delay is randomly lengthened or shortened"),
     /** Dead letters. */
     DEAD_LETTER_QUEUE(
             "deadLetterQueue",
             DeliveryPolicy.DEFAULT.deadLetterQueue(),
-            ValueRule.optionalText(),
+            ConfigValueRule.optionalText(),
             "queue for messages that reach `maxDeliveries`; `*` expands to the destination's name; empty: drop"
                     + " them"),
     /** Expired messages. */
     EXPIRY_QUEUE(
             "expiryQueue",
             DeliveryPolicy.DEFAULT.expiryQueue(),
-            ValueRule.optionalText(),
+            ConfigValueRule.optionalText(),
             "queue for expired messages, named like `deadLetterQueue`; empty: drop them"),
     /** Messages. */
     MAX_MESSAGES(
             "maxMessages",
             "0",
-            ValueRule.number(0, DestinationLimits.MAX_COUNT, ""),
+            ConfigValueRule.number(0, DestinationLimits.MAX_COUNT, ""),
             "maximum number of messages in a queue, or in each subscription to a topic; 0: unlimited"),
     /** Bytes. */
     MAX_BYTES(
             "maxBytes",
             "0",
-            ValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
+            ConfigValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
             "maximum total size of those messages; 0: unlimited"),
     /** Age. */
     MAX_AGE_MS(
             "maxAgeMs",
             "0",
-            ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
+            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
             "maximum age of the oldest message; 0: unlimited"),
     /** Overflow policy. */
     AT_LIMIT(
             "atLimit",
             DestinationLimits.NONE.atLimit().label(),
-            ValueRule.oneWordOf(
+            ConfigValueRule.oneWordOf(
                     Arrays.stream(AtLimit.values()).map(AtLimit::label).toList()),
             "overflow policy when a [limit](configuration.md#destination-limits) is reached"),
     /** Retention. */
     RETENTION_MS(
             "retentionMs",
             "0",
-            ValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
+            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
             "how long consumed messages are retained for [replay](replay.md); 0: no retention, unless"
                     + " `retentionBytes` is set"),
     /** Retention size limit. */
     RETENTION_BYTES(
             "retentionBytes",
             "0",
-            ValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
+            ConfigValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
             "maximum size of the retained log; 0: no size limit"),
     /** Search. */
     INDEXED_PROPERTIES(
             "indexedProperties",
             "",
-            ValueRule.names(),
+            ConfigValueRule.names(),
             "message properties to [index](search.md#the-index) for search and selectors"),
     /** Trace. */
     TRACE(
             "trace",
             Tracking.DEFAULT.trace().label(),
-            ValueRule.oneWordOf(Tracking.Trace.labels()),
+            ConfigValueRule.oneWordOf(Tracking.Trace.labels()),
             "which deliveries are recorded in memory for [message traces](search.md#trace); `sampled`: one in a"
                     + " hundred");
 
     private final String key;
     private final String defaultText;
-    private final ValueRule rule;
+    private final ConfigValueRule rule;
     private final String meaning;
 
-    DestinationKey(String key, String defaultText, ValueRule rule, String meaning) {
+    DestinationKey(String key, String defaultText, ConfigValueRule rule, String meaning) {
         this.key = key;
         this.defaultText = defaultText;
         this.rule = rule;
@@ -127,7 +127,7 @@ public enum DestinationKey {
         return key;
     }
 
-    ValueRule rule() {
+    ConfigValueRule rule() {
         return rule;
     }
 

@@ -1,5 +1,5 @@
 /**
- * The broker's configuration file. Entry type: {@link io.epona.server.config.Configuration}. Every key is defined once,
+ * The broker's configuration file. Entry type: {@link io.epona.server.config.ServerConfiguration}. Every key is defined once,
  * in {@link io.epona.server.config.ConfigKey} or {@link io.epona.server.config.DestinationKey}, from which the manual's
  * tables are generated.
  */

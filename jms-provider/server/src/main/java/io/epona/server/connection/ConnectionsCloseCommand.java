@@ -2,12 +2,12 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,10 +27,10 @@ import picocli.CommandLine.Spec;
             "Close a client connection; the client cannot resume it.",
             "Its unacknowledged messages are redelivered to other consumers, and the application sees a failure."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such connection", "2:usage error"})
-final class ConnectionsCloseCommand implements Callable<Integer>, Verbose {
+final class ConnectionsCloseCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -46,15 +46,15 @@ final class ConnectionsCloseCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.closeConnection(connection);
         }
         PrintWriter out = spec.commandLine().getOut();
         Map<String, Object> fields = Map.of("closed", connection);
-        out.println(options.isJson() ? Json.of(fields) : FieldText.of(fields));
+        out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(fields));
         out.flush();
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

@@ -2,10 +2,10 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,10 +17,10 @@ import picocli.CommandLine.Mixin;
         name = "list",
         sortOptions = false,
         description = "List client connections, including that of this command.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class ConnectionsListCommand implements Callable<Integer>, Verbose {
+final class ConnectionsListCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {
         "CONNECTION", "CLIENT ID", "USER", "ADDRESS", "SINCE", "SESSIONS", "CONSUMERS", "LOST", "NAME"
     };
@@ -34,9 +34,9 @@ final class ConnectionsListCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
-        RowTable table = new RowTable(
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
+        ReportPrinter table = new ReportPrinter(
                 "connections",
                 "",
                 HEADINGS,
@@ -52,6 +52,6 @@ final class ConnectionsListCommand implements Callable<Integer>, Verbose {
         try (EponaAdmin admin = options.connect()) {
             table.print(admin, options);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

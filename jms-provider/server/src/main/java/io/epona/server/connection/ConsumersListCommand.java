@@ -2,10 +2,10 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,10 +18,10 @@ import picocli.CommandLine.Parameters;
         name = "list",
         sortOptions = false,
         description = "List the consumers of one or all destinations, with their prefetched and unacknowledged counts.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
-final class ConsumersListCommand implements Callable<Integer>, Verbose {
+final class ConsumersListCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {
         "DESTINATION",
         "CONNECTION",
@@ -52,12 +52,12 @@ final class ConsumersListCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         if (!destination.isEmpty()) {
             AdminOptions.requireName(destination);
         }
-        RowTable table = new RowTable(
+        ReportPrinter table = new ReportPrinter(
                 "consumers",
                 destination,
                 HEADINGS,
@@ -75,6 +75,6 @@ final class ConsumersListCommand implements Callable<Integer>, Verbose {
         try (EponaAdmin admin = options.connect()) {
             table.print(admin, options);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

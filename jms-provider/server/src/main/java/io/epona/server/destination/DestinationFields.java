@@ -35,7 +35,7 @@ final class DestinationFields {
     }
 
     /** Flattens the properties into the other fields for key=value output, omitting duplicates. */
-    static Map<String, Object> once(Map<String, Object> fields) {
+    static Map<String, Object> flatten(Map<String, Object> fields) {
         Map<String, Object> shown = new LinkedHashMap<>(fields);
         if (shown.remove("properties") instanceof Map<?, ?> properties) {
             properties.forEach((key, value) -> shown.putIfAbsent(key.toString(), value));

@@ -1,6 +1,6 @@
 package io.epona.server.destination;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "List, create, configure, pause and delete the queues and topics of a running broker.",
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {
             DestinationsListCommand.class,
             DestinationsCreateCommand.class,

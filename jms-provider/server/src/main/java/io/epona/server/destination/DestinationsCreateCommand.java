@@ -2,11 +2,11 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
         name = "create",
         sortOptions = false,
         description = "Create queues and topics. An existing destination is unchanged, except for the given properties.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created, or already present", "1:failed", "2:usage error"})
-final class DestinationsCreateCommand implements Callable<Integer>, Verbose {
+final class DestinationsCreateCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "DESTINATION", arity = "1..*", description = "queue://name or topic://name")
     private List<String> destinations;
 
@@ -44,8 +44,8 @@ final class DestinationsCreateCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         for (String destination : destinations) {
             AdminOptions.requireName(destination);
         }
@@ -55,13 +55,13 @@ final class DestinationsCreateCommand implements Callable<Integer>, Verbose {
                 String name = AdminOptions.requireName(destination);
                 if (!changes.isEmpty()) {
                     PropertyArguments.set(admin, destination, true, changes);
-                } else if (Destinations.isTopic(destination)) {
+                } else if (DestinationUris.isTopic(destination)) {
                     admin.createTopic(name);
                 } else {
                     admin.createQueue(name);
                 }
             }
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

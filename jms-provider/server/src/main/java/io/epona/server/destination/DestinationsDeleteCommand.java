@@ -2,13 +2,13 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,14 +30,14 @@ import picocli.CommandLine.Spec;
             "Delete a queue or topic. Requires --force if it has messages, consumers or subscriptions.",
             "With --force, its messages are discarded and its consumers reconnect."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:deleted",
             "1:failed, in use, or no such destination",
             "2:usage error"
         })
-final class DestinationsDeleteCommand implements Callable<Integer>, Verbose {
+final class DestinationsDeleteCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -56,20 +56,20 @@ final class DestinationsDeleteCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         String name = AdminOptions.requireName(destination);
         PrintWriter out = spec.commandLine().getOut();
         try (EponaAdmin admin = options.connect()) {
-            long dropped = Destinations.isTopic(destination)
+            long dropped = DestinationUris.isTopic(destination)
                     ? admin.deleteTopic(name, isForced)
                     : admin.deleteQueue(name, isForced);
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("deleted", destination);
             fields.put("droppedMessages", dropped);
-            out.println(options.isJson() ? Json.of(fields) : FieldText.of(fields));
+            out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(fields));
             out.flush();
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

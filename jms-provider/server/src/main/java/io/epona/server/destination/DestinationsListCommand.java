@@ -2,12 +2,12 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
-import io.epona.server.text.Table;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
+import io.epona.server.text.AlignedTable;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
         name = "list",
         sortOptions = false,
         description = "List queues and topics with their message and consumer counts.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class DestinationsListCommand implements Callable<Integer>, Verbose {
+final class DestinationsListCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(
             paramLabel = "PATTERN",
             arity = "0..1",
@@ -43,17 +43,17 @@ final class DestinationsListCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
-                admin.forEachDestination(pattern, info -> out.println(Json.of(DestinationFields.of(info))));
+                admin.forEachDestination(pattern, info -> out.println(JsonWriter.of(DestinationFields.of(info))));
             } else {
                 printTable(admin, out);
             }
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
     /** The PAUSED column appears only if a first pass finds a paused destination. */
@@ -66,7 +66,7 @@ final class DestinationsListCommand implements Callable<Integer>, Verbose {
         if (isAnyPaused[0]) {
             headings.add("PAUSED");
         }
-        Table table = new Table(headings.toArray(new String[0]));
+        AlignedTable table = new AlignedTable(headings.toArray(new String[0]));
         admin.forEachDestination(pattern, info -> {
             List<Object> row = new ArrayList<>(List.of(
                     DestinationFields.uri(info),

@@ -3,11 +3,11 @@ package io.epona.server.destination;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
             "Pause the producers or consumers of a queue or topic until it is resumed. The pause survives restarts.",
             "Pauses both by default. In-flight messages can still be acknowledged."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:paused", "1:failed, or no such destination", "2:usage error"})
-final class DestinationsPauseCommand implements Callable<Integer>, Verbose {
+final class DestinationsPauseCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -53,20 +53,20 @@ final class DestinationsPauseCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         String name = AdminOptions.requireName(destination);
         Paused who = Paused.BOTH;
         if (isForSenders != isForReceivers) {
             who = isForSenders ? Paused.SENDERS : Paused.RECEIVERS;
         }
         try (EponaAdmin admin = options.connect()) {
-            if (Destinations.isTopic(destination)) {
+            if (DestinationUris.isTopic(destination)) {
                 admin.pauseTopic(name, who, reason);
             } else {
                 admin.pauseQueue(name, who, reason);
             }
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

@@ -2,11 +2,11 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -19,14 +19,14 @@ import picocli.CommandLine.Parameters;
         name = "resume",
         sortOptions = false,
         description = "Resume the producers and consumers of a paused queue or topic.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:resumed",
             "1:failed, or no such destination",
             "2:usage error"
         })
-final class DestinationsResumeCommand implements Callable<Integer>, Verbose {
+final class DestinationsResumeCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -39,16 +39,16 @@ final class DestinationsResumeCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         String name = AdminOptions.requireName(destination);
         try (EponaAdmin admin = options.connect()) {
-            if (Destinations.isTopic(destination)) {
+            if (DestinationUris.isTopic(destination)) {
                 admin.resumeTopic(name);
             } else {
                 admin.resumeQueue(name);
             }
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

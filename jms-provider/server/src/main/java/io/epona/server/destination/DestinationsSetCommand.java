@@ -2,10 +2,10 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
@@ -24,14 +24,14 @@ import picocli.CommandLine.Parameters;
             "Set properties of a queue or topic, such as maxDeliveries=5.",
             "They override the broker's configuration for that name. Other properties are unchanged."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:properties set",
             "1:failed, invalid property, or no such destination; nothing was changed",
             "2:usage error"
         })
-final class DestinationsSetCommand implements Callable<Integer>, Verbose {
+final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(index = "0", paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -53,22 +53,22 @@ final class DestinationsSetCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         AdminOptions.requireName(destination);
         Map<String, String> changes = PropertyArguments.parse(properties);
         for (String key : keys) {
             if (changes.containsKey(key)) {
-                throw new CommandException(ExitCode.USAGE, "property is set and unset: key=" + key, null);
+                throw new CommandFailedException(CliExitCode.USAGE, "property is set and unset: key=" + key, null);
             }
             changes.put(key, null);
         }
         if (changes.isEmpty()) {
-            throw new CommandException(ExitCode.USAGE, "nothing to change: key=value or --unset is needed", null);
+            throw new CommandFailedException(CliExitCode.USAGE, "nothing to change: key=value or --unset is needed", null);
         }
         try (EponaAdmin admin = options.connect()) {
             PropertyArguments.set(admin, destination, false, changes);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

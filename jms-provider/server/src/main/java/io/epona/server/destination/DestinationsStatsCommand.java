@@ -5,13 +5,13 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,10 +27,10 @@ import picocli.CommandLine.Parameters;
         name = "stats",
         sortOptions = false,
         description = "Show the statistics of a queue, or of a topic and each of its durable subscriptions.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
-final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
+final class DestinationsStatsCommand implements Callable<Integer>, VerboseCommand {
     private static final List<String> LIMITS = List.of("maxMessages", "maxBytes", "maxAgeMs");
 
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
@@ -45,15 +45,15 @@ final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         String name = AdminOptions.requireName(destination);
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
-            boolean isTopic = Destinations.isTopic(destination);
+            boolean isTopic = DestinationUris.isTopic(destination);
             DestinationInfo info = isTopic ? admin.topic(name) : admin.queue(name);
             if (info == null) {
-                throw new CommandException(ExitCode.FAILED, "no such destination: destination=" + destination, null);
+                throw new CommandFailedException(CliExitCode.FAILED, "no such destination: destination=" + destination, null);
             }
             List<SubscriptionInfo> subscriptions = isTopic ? admin.subscriptions(name) : List.of();
             Map<String, Object> fields = DestinationFields.of(info);
@@ -61,7 +61,7 @@ final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
             print(out, fields);
             subscriptions.forEach(subscription -> print(out, DestinationFields.of(subscription)));
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
     /** Adds the effective limits, whether they come from the destination's properties or from the configuration. */
@@ -86,6 +86,6 @@ final class DestinationsStatsCommand implements Callable<Integer>, Verbose {
     }
 
     private void print(PrintWriter out, Map<String, Object> fields) {
-        out.println(options.isJson() ? Json.of(fields) : FieldText.of(DestinationFields.once(fields)));
+        out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(DestinationFields.flatten(fields)));
     }
 }

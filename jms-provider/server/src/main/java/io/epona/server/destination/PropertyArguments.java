@@ -2,9 +2,9 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,25 +15,25 @@ final class PropertyArguments {
     private PropertyArguments() {}
 
     /** @param arguments each of the form key=value, where the value may be empty */
-    static Map<String, String> parse(List<String> arguments) throws CommandException {
+    static Map<String, String> parse(List<String> arguments) throws CommandFailedException {
         Map<String, String> properties = new LinkedHashMap<>();
         for (String argument : arguments) {
             int at = argument.indexOf('=');
             if (at < 1) {
-                throw new CommandException(ExitCode.USAGE, "property must be key=value: property=" + argument, null);
+                throw new CommandFailedException(CliExitCode.USAGE, "property must be key=value: property=" + argument, null);
             }
             String key = argument.substring(0, at);
             if (properties.put(key, argument.substring(at + 1)) != null) {
-                throw new CommandException(ExitCode.USAGE, "duplicate property: key=" + key, null);
+                throw new CommandFailedException(CliExitCode.USAGE, "duplicate property: key=" + key, null);
             }
         }
         return properties;
     }
 
     static void set(EponaAdmin admin, String destination, boolean isToBeCreated, Map<String, String> changes)
-            throws CommandException, JMSException {
+            throws CommandFailedException, JMSException {
         String name = AdminOptions.requireName(destination);
-        if (Destinations.isTopic(destination)) {
+        if (DestinationUris.isTopic(destination)) {
             admin.setTopicProperties(name, isToBeCreated, changes);
         } else {
             admin.setQueueProperties(name, isToBeCreated, changes);

@@ -9,9 +9,9 @@ import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.config.ConfiguredNode;
-import io.epona.server.shell.ErrorLine;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.ClusterNodeConfigurer;
+import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -29,24 +29,24 @@ import java.util.Set;
 final class ClusterCheck {
     private static final String CLUSTER = "cluster";
     private static final int CONNECT_TIMEOUT_MS = 1_000;
-    private static final int FEW_DAYS = 14;
+    private static final int EXPIRY_WARNING_DAYS = 14;
 
     /** Port offsets on which a follower receives the Raft log. Their sockets cannot echo a probe. */
-    private static final Set<Integer> SILENT_OFFSETS = Set.of(2, 3);
+    private static final Set<Integer> UNPROBED_PORT_OFFSETS = Set.of(2, 3);
 
     private final Path root;
-    private final Examination examination;
+    private final DoctorReport report;
 
     /** @param root the root of the file system that contains {@code proc} */
-    ClusterCheck(Path root, Examination examination) {
+    ClusterCheck(Path root, DoctorReport report) {
         this.root = root;
-        this.examination = examination;
+        this.report = report;
     }
 
-    void run(Configuration configuration, Instant now) throws IOException {
+    void run(ServerConfiguration configuration, Instant now) throws IOException {
         try {
             List<ClusterMember> members = ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS));
-            TlsFiles tls = ConfiguredNode.network(configuration).tls();
+            TlsFiles tls = ClusterNodeConfigurer.network(configuration).tls();
             checkCertificate(tls, now);
             int own = configuration.has(ConfigKey.CLUSTER_NODE) ? configuration.integer(ConfigKey.CLUSTER_NODE) : -1;
             for (int node = 0; node < members.size(); node++) {
@@ -57,20 +57,20 @@ final class ClusterCheck {
                 }
             }
         } catch (IllegalArgumentException | TlsException e) {
-            examination.add(CLUSTER, "settings are invalid: " + ErrorLine.cause(e), "correct the cluster settings");
+            report.addFinding(CLUSTER, "settings are invalid: " + CommandErrorReporter.cause(e), "correct the cluster settings");
         }
         checkBuffer("rmem_max");
         checkBuffer("wmem_max");
     }
 
     private void checkCertificate(TlsFiles files, Instant now) throws TlsException {
-        examination.note("clusterEncrypted", files != null);
+        report.addFact("clusterEncrypted", files != null);
         if (files != null) {
             ServerTls tls = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED);
             tls.context();
             long days = Duration.between(now, tls.validUntil()).toDays();
-            if (days < FEW_DAYS) {
-                examination.add(
+            if (days < EXPIRY_WARNING_DAYS) {
+                report.addFinding(
                         CLUSTER,
                         "certificate expires soon: daysLeft=" + days + " file=" + files.certificate(),
                         "renew it; the node reloads the file automatically");
@@ -85,19 +85,19 @@ final class ClusterCheck {
             List<Integer> blocked = new ArrayList<>();
             for (int offset = 0; offset < ClusterMember.PORTS; offset++) {
                 InetSocketAddress address = new InetSocketAddress(socket.getInetAddress(), member.port() + offset);
-                if (!SILENT_OFFSETS.contains(offset) && !UdpProbe.reaches(address)) {
+                if (!UNPROBED_PORT_OFFSETS.contains(offset) && !UdpProbe.reaches(address)) {
                     blocked.add(address.getPort());
                 }
             }
             if (!blocked.isEmpty()) {
-                examination.add(
+                report.addFinding(
                         CLUSTER,
                         who + "does not respond over UDP: host=" + member.host() + " ports=" + blocked,
                         "open UDP " + member.port() + " to " + (member.port() + ClusterMember.PORTS - 1)
                                 + " between the nodes; nodes of older releases do not respond to this probe");
             }
         } catch (IOException e) {
-            examination.add(
+            report.addFinding(
                     CLUSTER,
                     who + "is unreachable: host=" + member.host() + " port=" + member.port() + " cause=" + e,
                     "start it, or open that TCP port between the nodes");
@@ -111,7 +111,7 @@ final class ClusterCheck {
         }
         long limit = Long.parseLong(Files.readAllLines(file).get(0).strip());
         if (limit < NetworkSettings.SOCKET_BUFFER_LENGTH) {
-            examination.add(
+            report.addFinding(
                     CLUSTER,
                     "socket buffers are too small, so datagrams are dropped under load: " + name + "=" + limit,
                     "sysctl -w net.core." + name + "=" + NetworkSettings.SOCKET_BUFFER_LENGTH);

@@ -4,16 +4,16 @@ import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.config.StartDirectory;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.BrokerWorkingDirectory;
 import io.epona.server.journal.JournalHealth;
-import io.epona.server.shell.ErrorLine;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
-import io.epona.server.text.Table;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
+import io.epona.server.text.AlignedTable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "Checks the disk, clock, system limits, configuration, journal and ports, and changes nothing.",
             "The broker may be running. On a cluster node, also probes the ports of the other members."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:no problems found",
@@ -48,9 +48,9 @@ import picocli.CommandLine.Spec;
             "2:usage error",
             "4:problems found"
         })
-public final class DoctorCommand implements Callable<Integer>, Verbose {
+public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
     /** The clock skew to tolerate between synchronized machines. */
-    private static final Duration UNSURE = Duration.ofSeconds(5);
+    private static final Duration CLOCK_SKEW_TOLERANCE = Duration.ofSeconds(5);
 
     private static final String JOURNAL = "journal";
 
@@ -84,7 +84,7 @@ public final class DoctorCommand implements Callable<Integer>, Verbose {
     @Mixin
     private LogOptions log;
 
-    private final Examination examination = new Examination();
+    private final DoctorReport report = new DoctorReport();
 
     @Override
     public boolean isVerbose() {
@@ -96,83 +96,83 @@ public final class DoctorCommand implements Callable<Integer>, Verbose {
         log.apply(LogLevel.ERROR);
         Instant now = InstantSource.system().instant();
         try {
-            Configuration configuration =
-                    configFile == null ? Configuration.defaults() : Configuration.read(configFile);
+            ServerConfiguration configuration =
+                    configFile == null ? ServerConfiguration.defaults() : ServerConfiguration.read(configFile);
             if (configFile != null) {
-                Path start = StartDirectory.of(configFile, directory);
-                examination.note("startDirectory", start);
-                configuration.startIn(start);
+                Path start = BrokerWorkingDirectory.of(configFile, directory);
+                report.addFact("startDirectory", start);
+                configuration.resolvePathsAgainst(start);
             }
             examine(configuration.override(ConfigKey.DATA, data), now);
         } catch (ConfigException e) {
-            examination.add("settings", "are invalid: " + ErrorLine.cause(e), "correct them and run this command again");
+            report.addFinding("settings", "are invalid: " + CommandErrorReporter.cause(e), "correct them and run this command again");
         }
         print(spec.commandLine().getOut());
-        return examination.findings().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
+        return report.findings().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
-    private void examine(Configuration configuration, Instant now) throws IOException {
+    private void examine(ServerConfiguration configuration, Instant now) throws IOException {
         Optional<Long> broker = Optional.empty();
         if (!configuration.flag(ConfigKey.MEMORY)) {
             Path directory =
                     Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
             Path journal = directory.resolve(JOURNAL);
-            broker = RunningBroker.pid(journal);
-            DiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), examination);
+            broker = BrokerPidLookup.pid(journal);
+            DiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
             if (Files.isDirectory(journal) && !isQuick) {
                 examine(journal, now);
             }
         }
-        examination.note("brokerPid", broker.orElse(null));
-        new SystemCheck(Path.of("/"), broker.map(String::valueOf).orElse("self"), examination)
+        report.addFact("brokerPid", broker.orElse(null));
+        new SystemCheck(Path.of("/"), broker.map(String::valueOf).orElse("self"), report)
                 .run(
                         configuration.integer(ConfigKey.MAX_CONNECTIONS),
                         Runtime.getRuntime().maxMemory());
-        new SettingsCheck(configuration, examination).run(broker.isPresent(), now);
+        new SettingsCheck(configuration, report).run(broker.isPresent(), now);
         if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
-            new ClusterCheck(Path.of("/"), examination).run(configuration, now);
+            new ClusterCheck(Path.of("/"), report).run(configuration, now);
         }
     }
 
     private void examine(Path journal, Instant now) {
         try {
             JournalHealth health = JournalHealth.of(journal, spec.commandLine().getErr());
-            examination.note("journalBytes", health.length());
-            examination.note("journalNeededBytes", health.neededLength());
-            examination.note("journalMessages", health.messages());
+            report.addFact("journalBytes", health.length());
+            report.addFact("journalNeededBytes", health.neededLength());
+            report.addFact("journalMessages", health.messages());
             if (health.damagedPlaces() > 0) {
-                examination.add(
+                report.addFinding(
                         JOURNAL,
                         "is damaged: places=" + health.damagedPlaces(),
                         "for details, run epona journal verify " + journal);
             }
             Duration ahead = Duration.between(now, health.lastWritten());
-            if (ahead.compareTo(UNSURE) > 0) {
-                examination.add(
+            if (ahead.compareTo(CLOCK_SKEW_TOLERANCE) > 0) {
+                report.addFinding(
                         "clock",
                         "is behind the last timestamp in the journal: seconds=" + ahead.toSeconds(),
                         "correct the clock before starting the broker, or messages will expire late");
             }
         } catch (IOException | JournalOpenException e) {
-            examination.add(
-                    JOURNAL, "cannot be read: " + ErrorLine.rootCause(e), "run epona journal verify " + journal);
+            report.addFinding(
+                    JOURNAL, "cannot be read: " + CommandErrorReporter.rootCause(e), "run epona journal verify " + journal);
         }
     }
 
     private void print(PrintWriter out) {
         if (isJson) {
-            Map<String, Object> fields = new LinkedHashMap<>(examination.facts());
+            Map<String, Object> fields = new LinkedHashMap<>(report.facts());
             fields.put(
                     "findings",
-                    examination.findings().stream()
+                    report.findings().stream()
                             .map(finding -> finding.fields())
                             .toList());
-            out.println(Json.of(fields));
+            out.println(JsonWriter.of(fields));
         } else {
-            Table table = new Table("SEEN", "");
-            examination.facts().forEach(table::add);
+            AlignedTable table = new AlignedTable("SEEN", "");
+            report.facts().forEach(table::add);
             table.lines().forEach(out::println);
-            examination.findings().forEach(finding -> out.println(finding.line()));
+            report.findings().forEach(finding -> out.println(finding.line()));
         }
         out.flush();
     }

@@ -1,13 +1,13 @@
 package io.epona.server.doctor;
 
-import io.epona.broker.users.Rights;
+import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.config.ConfiguredBroker;
-import io.epona.server.shell.ErrorLine;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.BrokerConfigurer;
+import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -19,16 +19,16 @@ import java.util.Optional;
 /** Checks the files, certificate and ports that the configuration refers to. */
 final class SettingsCheck {
     /** Three-month certificates are normally renewed a month before expiry, so by now renewal is overdue. */
-    private static final int FEW_DAYS = 14;
+    private static final int EXPIRY_WARNING_DAYS = 14;
 
     private static final String USERS = "users";
 
-    private final Configuration configuration;
-    private final Examination examination;
+    private final ServerConfiguration configuration;
+    private final DoctorReport report;
 
-    SettingsCheck(Configuration configuration, Examination examination) {
+    SettingsCheck(ServerConfiguration configuration, DoctorReport report) {
         this.configuration = configuration;
-        this.examination = examination;
+        this.report = report;
     }
 
     /** @param isRunning whether a broker is running with this configuration, in which case its ports are in use */
@@ -46,51 +46,51 @@ final class SettingsCheck {
         try {
             if (configuration.has(ConfigKey.USERS)) {
                 Path file = Path.of(configuration.text(ConfigKey.USERS));
-                examination.note(USERS, (long) UsersFile.read(file).size());
+                report.addFact(USERS, (long) UsersFile.read(file).size());
                 if (UsersFile.isReadableByOthers(file)) {
-                    examination.add(
+                    report.addFinding(
                             USERS,
                             "file is world-readable, which allows offline password guessing: file=" + file,
                             "chmod o-r " + file);
                 }
-            } else if (!configuration.flag(ConfigKey.ANONYMOUS) && isOpen()) {
-                examination.add(
+            } else if (!configuration.flag(ConfigKey.ANONYMOUS) && isRemotelyReachable()) {
+                report.addFinding(
                         USERS,
                         "are not configured, so anyone who can reach the port has full access: host="
                                 + configuration.text(ConfigKey.HOST),
                         "run epona users add, or set anonymous=true if this is intended");
             }
             if (configuration.has(ConfigKey.RIGHTS)) {
-                Rights.read(Path.of(configuration.text(ConfigKey.RIGHTS)));
+                PermissionRules.read(Path.of(configuration.text(ConfigKey.RIGHTS)));
             }
         } catch (IOException | IllegalArgumentException e) {
-            examination.add(USERS, "or permissions file cannot be read: " + ErrorLine.cause(e), "correct the file");
+            report.addFinding(USERS, "or permissions file cannot be read: " + CommandErrorReporter.cause(e), "correct the file");
         }
     }
 
     /** Whether the broker listens on an address other than loopback. */
-    private boolean isOpen() {
+    private boolean isRemotelyReachable() {
         InetSocketAddress address = new InetSocketAddress(configuration.text(ConfigKey.HOST), 0);
         return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
     }
 
     private void checkCertificate(Instant now) {
-        Optional<ServerTls> tls = ConfiguredBroker.tls(configuration);
+        Optional<ServerTls> tls = BrokerConfigurer.tls(configuration);
         if (tls.isEmpty()) {
             return;
         }
         try {
             tls.get().context();
             long days = Duration.between(now, tls.get().validUntil()).toDays();
-            examination.note("certificateDaysLeft", days);
-            if (days < FEW_DAYS) {
-                examination.add(
+            report.addFact("certificateDaysLeft", days);
+            if (days < EXPIRY_WARNING_DAYS) {
+                report.addFinding(
                         "certificate",
                         "expires soon: daysLeft=" + days + " file=" + configuration.text(ConfigKey.TLS_CERTIFICATE),
                         "renew it; the broker reloads the file automatically");
             }
         } catch (TlsException e) {
-            examination.add("certificate", "cannot be used: " + ErrorLine.cause(e), "correct the file");
+            report.addFinding("certificate", "cannot be used: " + CommandErrorReporter.cause(e), "correct the file");
         }
     }
 
@@ -109,10 +109,10 @@ final class SettingsCheck {
             socket.setReuseAddress(true);
             socket.bind(address);
         } catch (IOException e) {
-            examination.add(
+            report.addFinding(
                     "port",
                     "cannot be bound: " + hostKey.key() + "=" + host + " " + portKey.key() + "=" + port + " cause="
-                            + ErrorLine.cause(e),
+                            + CommandErrorReporter.cause(e),
                     "stop the process that uses it, or change " + portKey.key());
         }
     }

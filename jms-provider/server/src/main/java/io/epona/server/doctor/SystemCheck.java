@@ -14,26 +14,26 @@ final class SystemCheck {
      * File descriptors that a broker needs apart from client sockets: libraries, segments and listening ports. The
      * broker also keeps an eighth of the limit in reserve.
      */
-    private static final int OWN_FILES = 200;
+    private static final int RESERVED_DESCRIPTORS = 200;
 
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
     /** Swap usage up to this size does not affect a JVM. */
-    private static final long LITTLE_SWAP = 16 * MIB;
+    private static final long SWAP_THRESHOLD = 16 * MIB;
 
-    private static final long LITTLE_MEMORY = 256 * MIB;
+    private static final long MIN_AVAILABLE_MEMORY = 256 * MIB;
     /** A JVM needs memory outside its heap for code, threads and buffers. */
     private static final double HEAP_SHARE = 0.8;
 
     private static final double THROTTLED_SHARE = 0.05;
-    private static final int FEW_PERIODS = 100;
+    private static final int MIN_THROTTLED_PERIODS = 100;
     private static final String SLOW_CLOCKS = "hpet|acpi_pm|jiffies|refined-jiffies";
     private static final String CGROUPS = "sys/fs/cgroup";
     private static final String MEMORY = "memory";
 
     private final Path root;
     private final String process;
-    private final Examination examination;
+    private final DoctorReport report;
 
     /**
      * Creates a check.
@@ -41,10 +41,10 @@ final class SystemCheck {
      * @param root the root of the file system that contains {@code proc} and {@code sys}
      * @param process the broker's process ID, or {@code self} to check this process in its place
      */
-    SystemCheck(Path root, String process, Examination examination) {
+    SystemCheck(Path root, String process, DoctorReport report) {
         this.root = root;
         this.process = Files.isReadable(root.resolve("proc/" + process + "/limits")) ? process : "self";
-        this.examination = examination;
+        this.report = report;
     }
 
     /**
@@ -62,16 +62,16 @@ final class SystemCheck {
 
     private void checkClock() {
         String source = text("sys/devices/system/clocksource/clocksource0/current_clocksource");
-        examination.note("clockSource", source.isEmpty() ? null : source.strip());
+        report.addFact("clockSource", source.isEmpty() ? null : source.strip());
         if (source.strip().matches(SLOW_CLOCKS)) {
-            examination.add(
+            report.addFinding(
                     "clock",
                     "source is slow: source=" + source.strip(),
                     "configure the kernel to use tsc or the hypervisor's clock source");
         }
         Path synchronizing = root.resolve("run/systemd/timesync");
         if (Files.isDirectory(synchronizing) && !Files.exists(synchronizing.resolve("synchronized"))) {
-            examination.add(
+            report.addFinding(
                     "clock",
                     "is not synchronized with a time server, which affects message expiry and delivery delays",
                     "check timedatectl timesync-status");
@@ -80,9 +80,9 @@ final class SystemCheck {
 
     private void checkFiles(int connections) {
         Long limit = number("proc/" + process + "/limits", "Max open files +(\\d+)");
-        examination.note("openFilesLimit", limit);
-        if (limit != null && limit - limit / 8 < connections + OWN_FILES) {
-            examination.add(
+        report.addFact("openFilesLimit", limit);
+        if (limit != null && limit - limit / 8 < connections + RESERVED_DESCRIPTORS) {
+            report.addFinding(
                     "open files",
                     "limit is too low for limits.connections: limit=" + limit + " connections=" + connections,
                     "raise it with ulimit -n or the service's LimitNOFILE=, or lower limits.connections");
@@ -92,11 +92,11 @@ final class SystemCheck {
     private void checkMemory(long heap) {
         Long total = kib("proc/meminfo", "MemTotal");
         Long available = kib("proc/meminfo", "MemAvailable");
-        examination.note("memoryBytes", total);
-        examination.note("memoryAvailableBytes", available);
-        examination.note("heapLimitBytes", heap);
-        if (available != null && available < LITTLE_MEMORY) {
-            examination.add(MEMORY, "is nearly exhausted: availableBytes=" + available, "check which processes use it");
+        report.addFact("memoryBytes", total);
+        report.addFact("memoryAvailableBytes", available);
+        report.addFact("heapLimitBytes", heap);
+        if (available != null && available < MIN_AVAILABLE_MEMORY) {
+            report.addFinding(MEMORY, "is nearly exhausted: availableBytes=" + available, "check which processes use it");
         }
         Long limit = null;
         long killed = 0;
@@ -109,16 +109,16 @@ final class SystemCheck {
             Long kills = number(group + "/memory.events", "(?m)^oom_kill (\\d+)");
             killed = Math.max(killed, kills == null ? 0 : kills);
         }
-        examination.note("memoryLimitBytes", limit);
+        report.addFact("memoryLimitBytes", limit);
         if (limit != null && heap > HEAP_SHARE * limit) {
-            examination.add(
+            report.addFinding(
                     MEMORY,
                     "limit is too close to the heap size, so the OOM killer may stop the broker: limitBytes=" + limit
                             + " heapLimitBytes=" + heap,
                     "lower -Xmx in EPONA_JAVA_OPTS, or raise the memory limit");
         }
         if (killed > 0) {
-            examination.add(
+            report.addFinding(
                     MEMORY,
                     "was exhausted, and the OOM killer stopped processes: count=" + killed,
                     "raise the memory limit, or lower -Xmx in EPONA_JAVA_OPTS");
@@ -127,10 +127,10 @@ final class SystemCheck {
     }
 
     private void checkSwap() {
-        examination.note("swapBytes", kib("proc/meminfo", "SwapTotal"));
+        report.addFact("swapBytes", kib("proc/meminfo", "SwapTotal"));
         Long swapped = kib("proc/" + process + "/status", "VmSwap");
-        if (swapped != null && swapped > LITTLE_SWAP) {
-            examination.add(
+        if (swapped != null && swapped > SWAP_THRESHOLD) {
+            report.addFinding(
                     "swap",
                     "holds pages of the broker, which stalls when it accesses them: bytes=" + swapped,
                     "free up memory, then run swapoff -a or set vm.swappiness=1");
@@ -138,15 +138,15 @@ final class SystemCheck {
     }
 
     private void checkProcessor() {
-        examination.note("processors", (long) Runtime.getRuntime().availableProcessors());
+        report.addFact("processors", (long) Runtime.getRuntime().availableProcessors());
         for (Path group : groups("cpu")) {
             Long periods = number(group + "/cpu.stat", "(?m)^nr_periods (\\d+)");
             Long throttled = number(group + "/cpu.stat", "(?m)^nr_throttled (\\d+)");
             if (periods != null
                     && throttled != null
-                    && throttled > FEW_PERIODS
+                    && throttled > MIN_THROTTLED_PERIODS
                     && throttled > THROTTLED_SHARE * periods) {
-                examination.add(
+                report.addFinding(
                         "processor",
                         "is frequently throttled: throttled=" + throttled + " periods=" + periods,
                         "raise the CPU quota, such as the service's CPUQuota= or the container's limit");

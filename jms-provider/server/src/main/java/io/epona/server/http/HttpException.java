@@ -15,7 +15,7 @@ public final class HttpException extends Exception {
     /** The request conflicts with the resource's state, for example because it is in use. */
     public static final int CONFLICT = 409;
     /** The request URI is too long. */
-    static final int ADDRESS_TOO_LONG = 414;
+    static final int URI_TOO_LONG = 414;
     /** The request headers are too large. */
     static final int HEADERS_TOO_LONG = 431;
     /** The caller has had too many failed logins. */

@@ -1,15 +1,15 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.ContentTally;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectDescription;
 import io.epona.broker.inspect.EffectReader;
-import io.epona.broker.inspect.QueueTally;
-import io.epona.broker.offline.ReadableJournal;
+import io.epona.broker.inspect.QueueContentSummary;
+import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.journal.JournalDamage;
 import io.epona.journal.JournalEnd;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.RecordView;
-import io.epona.server.text.FieldText;
+import io.epona.server.text.KeyValueFormat;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +18,16 @@ import java.util.List;
 final class ExportScan implements JournalVisitor {
     private static final int SHOWN_LIMIT = 20;
 
-    private final ReadProgress progress;
+    private final JournalScanProgress progress;
     private final EffectReader reader = new EffectReader(false);
-    private final ContentTally content = new ContentTally();
+    private final JournalContentSummary content = new JournalContentSummary();
     private final List<JournalDamage> damages = new ArrayList<>();
 
-    ExportScan(ReadProgress progress) {
+    ExportScan(JournalScanProgress progress) {
         this.progress = progress;
     }
 
-    ContentTally content() {
+    JournalContentSummary content() {
         return content;
     }
 
@@ -58,13 +58,13 @@ final class ExportScan implements JournalVisitor {
      *
      * @return true if there is no damage and no unknown record
      */
-    boolean report(ReadableJournal journal, JournalEnd end, PrintWriter err) {
+    boolean report(DamageTolerantJournal journal, JournalEnd end, PrintWriter err) {
         List<JournalDamage> all = new ArrayList<>(journal.damages());
         all.addAll(damages);
         all.stream()
                 .limit(SHOWN_LIMIT)
                 .forEach(damage -> err.println(
-                        "damaged: " + FieldText.of(JournalText.of(JournalText.named(damage, journal.missing())))));
+                        "damaged: " + KeyValueFormat.of(JournalReportFormat.of(JournalReportFormat.named(damage, journal.missing())))));
         if (!all.isEmpty()) {
             err.println("damaged: places=" + all.size()
                     + "; the export may lack messages, or include removed ones;"
@@ -74,14 +74,14 @@ final class ExportScan implements JournalVisitor {
             err.println("journal was written by a newer version and contains unknown records: records="
                     + content.unknownCount());
         }
-        for (QueueTally queue : content.queues()) {
+        for (QueueContentSummary queue : content.queues()) {
             if (!queue.isNamed() && queue.liveCount() > 0) {
                 err.println("queue or subscription has no name in the journal; its messages are exported as sent: index="
                         + content.nameOf(queue.queue()) + " messages=" + queue.liveCount());
             }
         }
-        if (JournalText.isTorn(end)) {
-            err.println(JournalText.tornTail(end, journal.inspection()));
+        if (JournalReportFormat.isTorn(end)) {
+            err.println(JournalReportFormat.tornTail(end, journal.inspection()));
         }
         err.flush();
         return all.isEmpty() && content.unknownCount() == 0;

@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.offline.BadMessageException;
-import io.epona.broker.offline.PortableMessage;
+import io.epona.broker.offline.ImportedMessage;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 
@@ -10,7 +10,7 @@ interface ImportTarget extends AutoCloseable {
     /**
      * Adds a message. It is durable only after {@link #confirm}, or after the target has confirmed a batch on its own.
      */
-    void add(PortableMessage message) throws BadMessageException, IOException, JMSException;
+    void add(ImportedMessage message) throws BadMessageException, IOException, JMSException;
 
     /** Waits until all messages are confirmed. */
     void confirm() throws IOException, JMSException;
@@ -19,7 +19,7 @@ interface ImportTarget extends AutoCloseable {
     long confirmedCount();
 
     /** Returns the number of added messages that were skipped, because they had expired or had no subscription. */
-    long leftOutCount();
+    long skippedCount();
 
     @Override
     void close() throws JMSException;

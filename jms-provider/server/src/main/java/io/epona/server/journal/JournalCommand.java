@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
             "Except for import, these commands neither lock nor modify the directory, so the broker may be running."
         },
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {
             JournalStatsCommand.class,
             JournalVerifyCommand.class,

@@ -7,8 +7,8 @@ import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.RecordView;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -78,7 +78,7 @@ final class JournalDump implements JournalVisitor {
     private static String text(RecordView view, String type, Map<String, Object> fields) {
         String head = view.position() + " " + Instant.ofEpochMilli(view.timestampMs()) + " " + type;
         String more = view.endsGroup() || type.equals(BATCH) ? "" : " inGroup=true";
-        return head + " " + FieldText.of(fields) + more;
+        return head + " " + KeyValueFormat.of(fields) + more;
     }
 
     private String json(RecordView view, String type, Map<String, Object> fields) {
@@ -92,13 +92,13 @@ final class JournalDump implements JournalVisitor {
         line.put("endsGroup", view.endsGroup());
         line.put("type", type);
         line.putAll(fields);
-        return Json.of(line);
+        return JsonWriter.of(line);
     }
 
     @Override
     public void onDamage(JournalDamage damage) {
         isDamaged = true;
-        err.println("damaged: " + FieldText.of(JournalText.of(damage)));
+        err.println("damaged: " + KeyValueFormat.of(JournalReportFormat.of(damage)));
     }
 
     @Override

@@ -5,13 +5,13 @@ import io.epona.journal.JournalEnd;
 import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.Nearest;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.TypoCorrection;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -30,19 +30,19 @@ import picocli.CommandLine.Spec;
         name = "dump",
         sortOptions = false,
         description = "Print one line per record, with its position, timestamp, type and fields.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all records printed (a torn tail is not an error)",
             "1:failed, or the journal is damaged and only the intact records were printed",
             "2:usage error"
         })
-final class JournalDumpCommand implements Callable<Integer>, Verbose {
+final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private JournalSource source;
+    private JournalToolOptions source;
 
     @Option(
             names = "--from",
@@ -73,7 +73,7 @@ final class JournalDumpCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, IOException, JournalOpenException {
+    public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
         checkTypes();
         PrintWriter err = spec.commandLine().getErr();
@@ -82,10 +82,10 @@ final class JournalDumpCommand implements Callable<Integer>, Verbose {
             JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), new EffectReader(withBodies));
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEnd end = inspection.read(dump);
-            if (JournalText.isTorn(end)) {
-                err.println(JournalText.tornTail(end, inspection));
+            if (JournalReportFormat.isTorn(end)) {
+                err.println(JournalReportFormat.tornTail(end, inspection));
             }
-            return dump.isDamaged() ? ExitCode.FAILED : ExitCode.OK;
+            return dump.isDamaged() ? CliExitCode.FAILED : CliExitCode.OK;
         }
     }
 
@@ -94,7 +94,7 @@ final class JournalDumpCommand implements Callable<Integer>, Verbose {
         known.add(JournalDump.BATCH);
         for (String type : types) {
             if (!known.contains(type)) {
-                String hint = Nearest.to(type, known)
+                String hint = TypoCorrection.to(type, known)
                         .map(name -> "did you mean " + name + "?")
                         .orElse("one of " + String.join(", ", known));
                 throw new ParameterException(spec.commandLine(), "unknown type: " + type + "; " + hint);

@@ -1,15 +1,15 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.ContentTally;
-import io.epona.broker.inspect.MessageFetch;
-import io.epona.broker.inspect.QueueTally;
-import io.epona.broker.inspect.WholeGroups;
-import io.epona.broker.offline.ReadableJournal;
+import io.epona.broker.inspect.JournalContentSummary;
+import io.epona.broker.inspect.OfflineMessageReader;
+import io.epona.broker.inspect.QueueContentSummary;
+import io.epona.broker.inspect.IntactGroupReader;
+import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.journal.JournalOpenException;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Progress;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.MessageProgressMeter;
+import io.epona.server.text.JsonWriter;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,20 +37,20 @@ final class JournalExport {
     private static final int MAX_SCANS_WITHOUT_PROGRESS = 5;
 
     private final Path directory;
-    private final ExportSelection selection;
+    private final ExportFilterOptions selection;
     private final PrintWriter out;
     private final PrintWriter err;
-    private final Progress progress;
+    private final MessageProgressMeter progress;
     private final Set<String> done = new HashSet<>();
     private long lastNumber;
     private boolean isComplete = true;
 
-    JournalExport(Path directory, ExportSelection selection, PrintWriter out, PrintWriter err) {
+    JournalExport(Path directory, ExportFilterOptions selection, PrintWriter out, PrintWriter err) {
         this.directory = directory;
         this.selection = selection;
         this.out = out;
         this.err = err;
-        progress = new Progress(err, "exported");
+        progress = new MessageProgressMeter(err, "exported");
     }
 
     private static Map<String, Object> header() {
@@ -61,7 +61,7 @@ final class JournalExport {
     }
 
     /** @return true if no record was damaged or of an unknown type */
-    boolean run() throws CommandException, IOException, JournalOpenException {
+    boolean run() throws CommandFailedException, IOException, JournalOpenException {
         printLine(HEADER);
         long before = -1;
         int scans = 0;
@@ -69,8 +69,8 @@ final class JournalExport {
         while (!isDone) {
             scans = progress.count() > before ? 1 : scans + 1;
             if (scans > MAX_SCANS_WITHOUT_PROGRESS) {
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw new CommandFailedException(
+                        CliExitCode.FAILED,
                         "messages are removed faster than they can be exported: directory=" + directory + " exported="
                                 + progress.count() + " scans=" + scans,
                         null);
@@ -82,27 +82,27 @@ final class JournalExport {
         return isComplete;
     }
 
-    private boolean scanAndPrint(boolean isFirst) throws CommandException, IOException, JournalOpenException {
-        try (ReadableJournal journal = ReadableJournal.open(directory, null)) {
-            ReadProgress reading = new ReadProgress(err, journal.inspection());
-            WholeGroups groups = new WholeGroups(journal.inspection());
+    private boolean scanAndPrint(boolean isFirst) throws CommandFailedException, IOException, JournalOpenException {
+        try (DamageTolerantJournal journal = DamageTolerantJournal.open(directory, null)) {
+            JournalScanProgress reading = new JournalScanProgress(err, journal.inspection());
+            IntactGroupReader groups = new IntactGroupReader(journal.inspection());
             ExportScan scan = groups.read(() -> new ExportScan(reading));
             if (isFirst) {
                 isComplete = scan.report(journal, groups.end(), err);
                 selection.check(destinations(scan.content()).keySet());
                 progress.start();
             }
-            try (MessageFetch fetch =
-                    new MessageFetch(journal.directory(), journal.inspection().segments())) {
+            try (OfflineMessageReader fetch =
+                    new OfflineMessageReader(journal.directory(), journal.inspection().segments())) {
                 return print(scan.content(), fetch);
             }
         }
     }
 
     /** Groups queues and subscriptions by destination. Sorted by name, because an import assigns new numbers. */
-    private static Map<String, List<QueueTally>> destinations(ContentTally content) {
-        Map<String, List<QueueTally>> destinations = new TreeMap<>();
-        for (QueueTally queue : content.queues()) {
+    private static Map<String, List<QueueContentSummary>> destinations(JournalContentSummary content) {
+        Map<String, List<QueueContentSummary>> destinations = new TreeMap<>();
+        for (QueueContentSummary queue : content.queues()) {
             boolean isTopic = queue.isSubscription();
             String name = isTopic ? content.topicOf(queue) : queue.name();
             if (name != null) {
@@ -115,8 +115,8 @@ final class JournalExport {
     }
 
     /** @return false if a message is no longer at its scanned position */
-    private boolean print(ContentTally content, MessageFetch fetch) throws IOException {
-        for (Map.Entry<String, List<QueueTally>> destination :
+    private boolean print(JournalContentSummary content, OfflineMessageReader fetch) throws IOException {
+        for (Map.Entry<String, List<QueueContentSummary>> destination :
                 destinations(content).entrySet()) {
             if (selection.includes(destination.getKey()) && !done.contains(destination.getKey())) {
                 if (!print(destination.getKey(), destination.getValue(), content, fetch)) {
@@ -129,7 +129,7 @@ final class JournalExport {
         return true;
     }
 
-    private boolean print(String destination, List<QueueTally> queues, ContentTally content, MessageFetch fetch)
+    private boolean print(String destination, List<QueueContentSummary> queues, JournalContentSummary content, OfflineMessageReader fetch)
             throws IOException {
         for (long number : numbers(queues)) {
             if (number > lastNumber) {
@@ -152,12 +152,12 @@ final class JournalExport {
         return true;
     }
 
-    private static long[] numbers(List<QueueTally> queues) {
+    private static long[] numbers(List<QueueContentSummary> queues) {
         if (queues.size() == 1) {
             return queues.get(0).liveNumbers();
         }
         LongHashSet numbers = new LongHashSet();
-        for (QueueTally queue : queues) {
+        for (QueueContentSummary queue : queues) {
             for (long number : queue.liveNumbers()) {
                 numbers.add(number);
             }
@@ -166,7 +166,7 @@ final class JournalExport {
     }
 
     private static Map<String, Object> line(
-            String destination, List<QueueTally> queues, long number, Map<String, Object> message) {
+            String destination, List<QueueContentSummary> queues, long number, Map<String, Object> message) {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("destination", destination);
         line.put("number", number);
@@ -175,7 +175,7 @@ final class JournalExport {
                     "subscriptions",
                     queues.stream()
                             .filter(queue -> queue.isNamed() && queue.isLive(number))
-                            .sorted(Comparator.comparing(QueueTally::clientId).thenComparing(QueueTally::name))
+                            .sorted(Comparator.comparing(QueueContentSummary::clientId).thenComparing(QueueContentSummary::name))
                             .map(queue -> subscription(queue, number))
                             .toList());
         } else {
@@ -189,7 +189,7 @@ final class JournalExport {
         return line;
     }
 
-    private static Map<String, Object> subscription(QueueTally queue, long number) {
+    private static Map<String, Object> subscription(QueueContentSummary queue, long number) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("clientId", queue.clientId());
         fields.put("name", queue.name());
@@ -214,7 +214,7 @@ final class JournalExport {
 
     private void printLine(Map<String, Object> line) {
         // Not println, which would flush each line.
-        out.print(Json.of(line));
+        out.print(JsonWriter.of(line));
         out.print('\n');
     }
 }

@@ -2,12 +2,12 @@ package io.epona.server.journal;
 
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -24,22 +24,22 @@ import picocli.CommandLine.Spec;
             "Export the persistent messages of queues and durable subscriptions, one JSON object per line.",
             "Use epona journal import to load the output."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all messages exported",
             "1:failed, or records are damaged or unknown and only the readable messages were exported",
             "2:usage error"
         })
-final class JournalExportCommand implements Callable<Integer>, Verbose {
+final class JournalExportCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private JournalDirectory directory;
+    private JournalDirectoryParameter directory;
 
     @Mixin
-    private ExportSelection selection;
+    private ExportFilterOptions selection;
 
     @Mixin
     private LogOptions log;
@@ -50,12 +50,12 @@ final class JournalExportCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, IOException, JournalOpenException {
+    public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
         PrintWriter err = spec.commandLine().getErr();
         try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             boolean isComplete = new JournalExport(directory.path(), selection, out, err).run();
-            return isComplete ? ExitCode.OK : ExitCode.FAILED;
+            return isComplete ? CliExitCode.OK : CliExitCode.FAILED;
         }
     }
 }

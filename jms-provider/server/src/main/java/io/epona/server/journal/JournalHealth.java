@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.WholeGroups;
+import io.epona.broker.inspect.IntactGroupReader;
 import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalInspection;
@@ -28,8 +28,8 @@ public record JournalHealth(long length, long neededLength, long messages, int d
      */
     public static JournalHealth of(Path directory, PrintWriter err) throws IOException, JournalOpenException {
         JournalInspection inspection = JournalInspection.open(directory);
-        ReadProgress progress = new ReadProgress(err, inspection);
-        JournalStatistics statistics = new WholeGroups(inspection).read(() -> new JournalStatistics(progress));
+        JournalScanProgress progress = new JournalScanProgress(err, inspection);
+        JournalStatistics statistics = new IntactGroupReader(inspection).read(() -> new JournalStatistics(progress));
         boolean isCheckpointDamaged =
                 inspection.checkpoint().map(JournalCheckpoint::isDamaged).orElse(false);
         int damageCount = statistics.damageCount() > 0

@@ -1,16 +1,16 @@
 package io.epona.server.journal;
 
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Progress;
+import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
-import io.epona.server.text.MessageSource;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
+import io.epona.server.text.MessageBodySource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -36,19 +36,19 @@ import picocli.CommandLine.Spec;
             "With DIR, writes the messages unchanged, apart from their numbers, to the journal of a stopped broker.",
             "With --url, sends them: they get new IDs and timestamps, and topic messages go to all current subscribers."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all messages imported and durable",
             "1:import incomplete; standard error gives the line",
             "2:usage error"
         })
-final class JournalImportCommand implements Callable<Integer>, Verbose {
+final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @ArgGroup(multiplicity = "1")
-    private Where where;
+    private ImportTargetOptions where;
 
     @Option(names = "--file", paramLabel = "FILE", description = "Read from this file instead of standard input.")
     private Path file;
@@ -66,7 +66,7 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
     @Mixin
     private LogOptions log;
 
-    private static final class Where {
+    private static final class ImportTargetOptions {
         @Parameters(
                 paramLabel = "DIR",
                 description = "Data directory of a stopped broker; created if missing.")
@@ -82,38 +82,38 @@ final class JournalImportCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, IOException, JMSException {
+    public Integer call() throws CommandFailedException, IOException, JMSException {
         log.apply(LogLevel.WARN);
         if (fromLine < 2) {
             throw new ParameterException(spec.commandLine(), "--from-line must be at least 2: value=" + fromLine);
         }
         PrintWriter err = spec.commandLine().getErr();
         // Open the source first, so that a missing file does not leave a new journal behind.
-        try (ImportSource source = source()) {
-            MessagesImport messages = new MessagesImport(source, fromLine, new Progress(err, "imported"));
+        try (ExportFileReader source = source()) {
+            ExportFileImporter messages = new ExportFileImporter(source, fromLine, new MessageProgressMeter(err, "imported"));
             messages.readHeader();
             boolean isDone = importTo(messages);
             messages.warnings().forEach(err::println);
             try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
                 Map<String, Object> summary = messages.summary();
-                out.println(isJson ? Json.of(summary) : FieldText.of(summary));
+                out.println(isJson ? JsonWriter.of(summary) : KeyValueFormat.of(summary));
             }
             if (!isDone) {
-                throw new CommandException(ExitCode.FAILED, messages.problem(), messages.failure());
+                throw new CommandFailedException(CliExitCode.FAILED, messages.problem(), messages.failure());
             }
-            return ExitCode.OK;
+            return CliExitCode.OK;
         }
     }
 
-    private ImportSource source() throws IOException {
-        return new ImportSource(
-                file == null ? MessageSource.input(StandardStreams.of(spec).in()) : MessageSource.file(file));
+    private ExportFileReader source() throws IOException {
+        return new ExportFileReader(
+                file == null ? MessageBodySource.input(StandardStreams.of(spec).in()) : MessageBodySource.file(file));
     }
 
-    private boolean importTo(MessagesImport messages) throws CommandException, IOException, JMSException {
+    private boolean importTo(ExportFileImporter messages) throws CommandFailedException, IOException, JMSException {
         ImportTarget target = where.directory == null
-                ? BrokerTarget.connect(where.url, InstantSource.system())
-                : JournalTarget.open(where.directory);
+                ? BrokerImportTarget.connect(where.url, InstantSource.system())
+                : JournalImportTarget.open(where.directory);
         return messages.run(target);
     }
 }

@@ -1,17 +1,17 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.WholeGroups;
-import io.epona.broker.offline.JournalCopy;
-import io.epona.broker.offline.ReadableJournal;
+import io.epona.broker.inspect.IntactGroupReader;
+import io.epona.broker.offline.JournalRepairCopier;
+import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalDamage;
 import io.epona.journal.JournalEnd;
 import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
-import io.epona.journal.disk.DirectoryEntries;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.journal.disk.DurableFileOperations;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -36,7 +36,7 @@ final class JournalRepair {
     private final Path segments;
     private final Path target;
     private final PrintWriter err;
-    private final DirectoryEntries entries = new DirectoryEntries();
+    private final DurableFileOperations entries = new DurableFileOperations();
     private final List<String> notes = new ArrayList<>();
     private List<JournalDamage> segmentDamages;
     private Set<String> missing;
@@ -55,7 +55,7 @@ final class JournalRepair {
         this.err = err;
     }
 
-    void run() throws CommandException, IOException, JournalOpenException {
+    void run() throws CommandFailedException, IOException, JournalOpenException {
         checkTarget();
         checkSpace();
         entries.create(target);
@@ -86,12 +86,12 @@ final class JournalRepair {
     }
 
     private void read() throws IOException, JournalOpenException {
-        try (ReadableJournal journal = ReadableJournal.open(segments, target)) {
+        try (DamageTolerantJournal journal = DamageTolerantJournal.open(segments, target)) {
             segmentDamages = journal.damages();
             missing = journal.missing();
             JournalInspection inspection = journal.inspection();
-            ReadProgress reading = new ReadProgress(err, inspection);
-            WholeGroups groups = new WholeGroups(inspection);
+            JournalScanProgress reading = new JournalScanProgress(err, inspection);
+            IntactGroupReader groups = new IntactGroupReader(inspection);
             verification = groups.read(() -> new JournalVerification(reading));
             noteTail(groups.end(), journal);
             noteShortFiles(journal);
@@ -99,11 +99,11 @@ final class JournalRepair {
                 // Segments missing at either end leave no damaged region, so only the audit detects them.
                 OfflineAudit.of(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
             }
-            copy(groups, new ReadProgress(err, inspection, "copied"));
+            copy(groups, new JournalScanProgress(err, inspection, "copied"));
         }
     }
 
-    private void checkTarget() throws CommandException, IOException {
+    private void checkTarget() throws CommandFailedException, IOException {
         Path absolute = target.toAbsolutePath().normalize();
         Path existing = absolute;
         while (!Files.exists(existing)) {
@@ -111,13 +111,13 @@ final class JournalRepair {
         }
         Path real = existing.toRealPath().resolve(existing.relativize(absolute));
         if (real.startsWith(source.toRealPath()) || real.startsWith(segments.toRealPath())) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw new CommandFailedException(
+                    CliExitCode.FAILED,
                     "target directory must not be inside the original: copy=" + target + " original=" + source,
                     null);
         }
         if (Files.exists(target) && !isEmpty(target)) {
-            throw new CommandException(ExitCode.FAILED, "target directory is not empty: copy=" + target, null);
+            throw new CommandFailedException(CliExitCode.FAILED, "target directory is not empty: copy=" + target, null);
         }
     }
 
@@ -130,7 +130,7 @@ final class JournalRepair {
         }
     }
 
-    private void checkSpace() throws CommandException, IOException {
+    private void checkSpace() throws CommandFailedException, IOException {
         long needed = SPARE_LENGTH;
         try (Stream<Path> files = Files.list(segments)) {
             for (Path file :
@@ -144,22 +144,22 @@ final class JournalRepair {
         }
         long usable = Files.getFileStore(existing).getUsableSpace();
         if (usable < needed) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw new CommandFailedException(
+                    CliExitCode.FAILED,
                     "not enough disk space for the copy: copy=" + target + " neededBytes=" + needed + " usableBytes="
                             + usable,
                     null);
         }
     }
 
-    private void noteTail(JournalEnd end, ReadableJournal journal) {
-        if (JournalText.isTorn(end)) {
-            tornTail = JournalText.tornTail(end, journal.inspection());
+    private void noteTail(JournalEnd end, DamageTolerantJournal journal) {
+        if (JournalReportFormat.isTorn(end)) {
+            tornTail = JournalReportFormat.tornTail(end, journal.inspection());
         }
     }
 
     /** The broker preallocates segments at full size, so something else has truncated a shorter file. */
-    private void noteShortFiles(ReadableJournal journal) throws IOException {
+    private void noteShortFiles(DamageTolerantJournal journal) throws IOException {
         for (JournalSegment segment : journal.inspection().segments()) {
             long length = Files.size(journal.directory().resolve(segment.file()));
             if (length < segment.length() && !missing.contains(segment.file())) {
@@ -169,8 +169,8 @@ final class JournalRepair {
         }
     }
 
-    private void copy(WholeGroups groups, ReadProgress copying) throws IOException, JournalOpenException {
-        try (JournalCopy copy = new JournalCopy(target.resolve(UNFINISHED), verification.content(), copying::at)) {
+    private void copy(IntactGroupReader groups, JournalScanProgress copying) throws IOException, JournalOpenException {
+        try (JournalRepairCopier copy = new JournalRepairCopier(target.resolve(UNFINISHED), verification.content(), copying::at)) {
             copy.restoreNames();
             AtomicBoolean isBegun = new AtomicBoolean();
             groups.read(() -> {
@@ -186,13 +186,13 @@ final class JournalRepair {
     }
 
     /** Verifies the finished copy, which must be free of damage. */
-    private void check() throws CommandException, IOException, JournalOpenException {
+    private void check() throws CommandFailedException, IOException, JournalOpenException {
         JournalInspection inspection = JournalInspection.open(target.resolve(UNFINISHED));
-        JournalVerification copied = new JournalVerification(new ReadProgress(err, inspection));
+        JournalVerification copied = new JournalVerification(new JournalScanProgress(err, inspection));
         JournalEnd end = inspection.read(copied);
         if (!copied.findings().isEmpty() || copied.recordCount() != copiedCount || !end.isClosed()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw new CommandFailedException(
+                    CliExitCode.FAILED,
                     "verification of the copy failed: copy=" + target + " written=" + copiedCount + " read="
                             + copied.recordCount() + " damagedPlaces="
                             + copied.findings().size(),

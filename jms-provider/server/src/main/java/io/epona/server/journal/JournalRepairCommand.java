@@ -2,13 +2,13 @@ package io.epona.server.journal;
 
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             "Copy the intact records of a damaged journal to a new one, and report what was lost.",
             "The original is not modified. Stop the broker first."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:copied, no damage found (a torn tail is not damage)",
@@ -35,12 +35,12 @@ import picocli.CommandLine.Spec;
             "2:usage error",
             "4:copied, but damaged records were omitted"
         })
-final class JournalRepairCommand implements Callable<Integer>, Verbose {
+final class JournalRepairCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private JournalSource source;
+    private JournalToolOptions source;
 
     @Option(
             names = "--to",
@@ -58,7 +58,7 @@ final class JournalRepairCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, IOException, JournalOpenException {
+    public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
         PrintWriter err = spec.commandLine().getErr();
         JournalRepair repair = new JournalRepair(source.directory(), source.path(), target, err);
@@ -66,11 +66,11 @@ final class JournalRepairCommand implements Callable<Integer>, Verbose {
         try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             RepairReport report = new RepairReport(repair, target);
             if (source.isJson()) {
-                out.println(Json.of(report.fields()));
+                out.println(JsonWriter.of(report.fields()));
             } else {
                 report.lines().forEach(out::println);
             }
         }
-        return repair.isDamaged() ? ExitCode.INCOMPLETE : ExitCode.OK;
+        return repair.isDamaged() ? CliExitCode.INCOMPLETE : CliExitCode.OK;
     }
 }

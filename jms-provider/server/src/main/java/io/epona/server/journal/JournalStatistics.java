@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.ContentTally;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectDescription;
 import io.epona.broker.inspect.EffectReader;
 import io.epona.journal.JournalDamage;
@@ -13,29 +13,29 @@ import java.util.TreeMap;
 final class JournalStatistics implements JournalVisitor {
     private static final long NEVER = -1;
 
-    private final ReadProgress progress;
+    private final JournalScanProgress progress;
     private final EffectReader reader = new EffectReader(false);
-    private final ContentTally content = new ContentTally();
-    private final Map<String, Share> shares = new TreeMap<>();
-    private final Share total = new Share();
+    private final JournalContentSummary content = new JournalContentSummary();
+    private final Map<String, RecordTotals> totalsByType = new TreeMap<>();
+    private final RecordTotals total = new RecordTotals();
     private long firstMs = NEVER;
     private long lastMs = NEVER;
     private int damageCount;
 
-    JournalStatistics(ReadProgress progress) {
+    JournalStatistics(JournalScanProgress progress) {
         this.progress = progress;
     }
 
     /** Returns the totals per record type, sorted by type name. */
-    Map<String, Share> shares() {
-        return shares;
+    Map<String, RecordTotals> totalsByType() {
+        return totalsByType;
     }
 
-    Share total() {
+    RecordTotals total() {
         return total;
     }
 
-    ContentTally content() {
+    JournalContentSummary content() {
         return content;
     }
 
@@ -69,7 +69,7 @@ final class JournalStatistics implements JournalVisitor {
     }
 
     private void count(String type, RecordView view) {
-        shares.computeIfAbsent(type, t -> new Share()).add(view.recordLength());
+        totalsByType.computeIfAbsent(type, t -> new RecordTotals()).add(view.recordLength());
         total.add(view.recordLength());
         firstMs = firstMs == NEVER ? view.timestampMs() : firstMs;
         lastMs = view.timestampMs();
@@ -87,7 +87,7 @@ final class JournalStatistics implements JournalVisitor {
     }
 
     /** The number and total size of a set of records. */
-    static final class Share {
+    static final class RecordTotals {
         private long count;
         private long length;
 

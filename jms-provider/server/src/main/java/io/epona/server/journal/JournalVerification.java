@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.ContentTally;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectDescription;
 import io.epona.broker.inspect.EffectReader;
 import io.epona.broker.store.EffectsFormat;
@@ -15,19 +15,19 @@ import java.util.Map;
 
 /** Counts the intact records of a journal, and collects its damaged regions. */
 final class JournalVerification implements JournalVisitor {
-    private final ReadProgress progress;
+    private final JournalScanProgress progress;
     private final EffectReader reader = new EffectReader(false);
-    private final ContentTally content = new ContentTally();
-    private final List<JournalFinding> findings = new ArrayList<>();
+    private final JournalContentSummary content = new JournalContentSummary();
+    private final List<DamagedJournalRegion> findings = new ArrayList<>();
     private final Map<Long, List<LostRecord>> lostMessages = new HashMap<>();
     private final MessageRecord message = new MessageRecord();
     private final List<Long> damagedMessages = new ArrayList<>();
-    private JournalFinding latest;
+    private DamagedJournalRegion latest;
     private long lastNumber;
     private long recordCount;
     private long batchCount;
 
-    JournalVerification(ReadProgress progress) {
+    JournalVerification(JournalScanProgress progress) {
         this.progress = progress;
     }
 
@@ -40,7 +40,7 @@ final class JournalVerification implements JournalVisitor {
     }
 
     /** Returns the damaged regions in log order. */
-    List<JournalFinding> findings() {
+    List<DamagedJournalRegion> findings() {
         return findings;
     }
 
@@ -50,7 +50,7 @@ final class JournalVerification implements JournalVisitor {
     }
 
     /** Returns the tally of the intact records. */
-    ContentTally content() {
+    JournalContentSummary content() {
         return content;
     }
 
@@ -66,8 +66,8 @@ final class JournalVerification implements JournalVisitor {
         }
         if (effect.type().equals("MessageAdded")) {
             lastNumber = effect.messageNumbers().get(0);
-            if (latest != null && latest.awaitsNumberBehind()) {
-                latest.numberBehind(lastNumber);
+            if (latest != null && latest.needsNextMessageNumber()) {
+                latest.setNextMessageNumber(lastNumber);
             }
         } else if (effect.type().equals("MessagesRemoved") && !lostMessages.isEmpty()) {
             onRemoved(effect);
@@ -90,23 +90,23 @@ final class JournalVerification implements JournalVisitor {
 
     @Override
     public void onDamage(JournalDamage damage) {
-        latest = new JournalFinding(damage, lastNumber);
+        latest = new DamagedJournalRegion(damage, lastNumber);
         findings.add(latest);
     }
 
     @Override
     public void onLost(RecordView view, boolean isIntact) {
         LostRecord record =
-                new LostRecord(view.position(), isIntact, isIntact ? reader.describe(view) : suspicion(view));
+                new LostRecord(view.position(), isIntact, isIntact ? reader.describe(view) : describeDamaged(view));
         if (latest.addLost(record)) {
-            for (long number : record.heldMessage()) {
+            for (long number : record.containedMessage()) {
                 lostMessages.computeIfAbsent(number, key -> new ArrayList<>()).add(record);
             }
         }
     }
 
     /** Decodes a damaged record on a best-effort basis. */
-    private EffectDescription suspicion(RecordView view) {
+    private EffectDescription describeDamaged(RecordView view) {
         try {
             return reader.describe(view);
         } catch (RuntimeException e) {

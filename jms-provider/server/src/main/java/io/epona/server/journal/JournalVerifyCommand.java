@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.WholeGroups;
+import io.epona.broker.inspect.IntactGroupReader;
 import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalCorruptException;
@@ -9,14 +9,14 @@ import io.epona.journal.JournalEnd;
 import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ErrorLine;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -39,19 +39,19 @@ import picocli.CommandLine.Spec;
             "Then runs recovery in read-only mode and audits the result.",
             "A torn tail (an incomplete last write) does not count as damage."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:no durable data is damaged",
             "1:data is damaged or missing, or the journal could not be read",
             "2:usage error"
         })
-final class JournalVerifyCommand implements Callable<Integer>, Verbose {
+final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private JournalSource source;
+    private JournalToolOptions source;
 
     @Mixin
     private LogOptions log;
@@ -62,23 +62,23 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, IOException, JournalOpenException {
+    public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
         try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             return verify(out);
         }
     }
 
-    private int verify(PrintWriter out) throws CommandException, IOException, JournalOpenException {
+    private int verify(PrintWriter out) throws CommandFailedException, IOException, JournalOpenException {
         JournalInspection inspection;
         try {
             inspection = source.open();
         } catch (JournalCorruptException e) {
             printUnreadable(e, out);
-            return ExitCode.FAILED;
+            return CliExitCode.FAILED;
         }
-        ReadProgress progress = new ReadProgress(spec.commandLine().getErr(), inspection);
-        WholeGroups groups = new WholeGroups(inspection);
+        JournalScanProgress progress = new JournalScanProgress(spec.commandLine().getErr(), inspection);
+        IntactGroupReader groups = new IntactGroupReader(inspection);
         JournalVerification verification = groups.read(() -> new JournalVerification(progress));
         JournalEnd end = groups.end();
         Optional<JournalCheckpoint> checkpoint = inspection.checkpoint();
@@ -92,29 +92,29 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
         if (source.isJson()) {
             Map<String, Object> report = report(verification, end, inspection);
             report.put("ok", isOk);
-            report.put("checkpoint", checkpoint.map(JournalText::of).orElse(null));
+            report.put("checkpoint", checkpoint.map(JournalReportFormat::of).orElse(null));
             report.put("isAudited", audit.isConclusive());
             report.put("audit", audit.problems());
-            out.println(Json.of(report));
+            out.println(JsonWriter.of(report));
         } else {
             print(verification, audit, end, inspection, out);
-            checkpoint.ifPresent(found -> out.println(JournalText.line(found)));
+            checkpoint.ifPresent(found -> out.println(JournalReportFormat.line(found)));
         }
-        return isOk ? ExitCode.OK : ExitCode.FAILED;
+        return isOk ? CliExitCode.OK : CliExitCode.FAILED;
     }
 
     /** A segment with a damaged header cannot be read, and the other segments cannot be ordered without it. */
     private void printUnreadable(JournalCorruptException e, PrintWriter out) {
         if (source.isJson()) {
             JournalDamage damage =
-                    new JournalDamage(ErrorLine.cause(e), e.file(), e.offset(), e.position(), e.position());
+                    new JournalDamage(CommandErrorReporter.cause(e), e.file(), e.offset(), e.position(), e.position());
             Map<String, Object> report = new LinkedHashMap<>();
             report.put("ok", false);
             report.put("isReadable", false);
-            report.put("damage", List.of(JournalText.of(damage)));
-            out.println(Json.of(report));
+            report.put("damage", List.of(JournalReportFormat.of(damage)));
+            out.println(JsonWriter.of(report));
         } else {
-            out.println(ErrorLine.cause(e));
+            out.println(CommandErrorReporter.cause(e));
             out.println(
                     "DAMAGED: no record was read, because the segments do not form a contiguous log; see epona journal repair");
         }
@@ -134,7 +134,7 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
                         .map(finding -> finding.fields(verification.content(), Set.of()))
                         .toList());
         report.put("damagedMessages", verification.damagedMessages());
-        report.put("end", JournalText.of(end, inspection));
+        report.put("end", JournalReportFormat.of(end, inspection));
         return report;
     }
 
@@ -144,14 +144,14 @@ final class JournalVerifyCommand implements Callable<Integer>, Verbose {
             JournalEnd end,
             JournalInspection inspection,
             PrintWriter out) {
-        for (JournalFinding finding : verification.findings()) {
+        for (DamagedJournalRegion finding : verification.findings()) {
             finding.lines(verification.content(), Set.of()).forEach(out::println);
         }
         verification
                 .damagedMessages()
                 .forEach(position -> out.println("message fails its checksum: position=" + position));
-        if (JournalText.isTorn(end)) {
-            out.println(JournalText.tornTail(end, inspection));
+        if (JournalReportFormat.isTorn(end)) {
+            out.println(JournalReportFormat.tornTail(end, inspection));
         }
         audit.problems().forEach(problem -> out.println("audit: " + problem));
         if (!audit.isConclusive() && verification.findings().isEmpty()) {

@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.ContentTally;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectDescription;
-import io.epona.broker.inspect.QueueTally;
+import io.epona.broker.inspect.QueueContentSummary;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ final class LostRecord {
     }
 
     /** Returns the number of the message that the record contains, or an empty list. */
-    List<Long> heldMessage() {
+    List<Long> containedMessage() {
         return effect.holdsMessage() ? effect.messageNumbers() : List.of();
     }
 
@@ -39,25 +39,25 @@ final class LostRecord {
     }
 
     /** Whether the record held the only copy of a live message. */
-    boolean losesMessage(ContentTally content) {
+    boolean losesMessage(JournalContentSummary content) {
         return effect.holdsMessage()
                 && !queues.isEmpty()
-                && content.positionOf(effect.messageNumbers().get(0)) == ContentTally.NOWHERE;
+                && content.positionOf(effect.messageNumbers().get(0)) == JournalContentSummary.NOWHERE;
     }
 
     /** Returns the removed messages that reappear because this record is lost. */
-    List<Long> returning(ContentTally content) {
+    List<Long> reappearingMessages(JournalContentSummary content) {
         if (!"MessagesRemoved".equals(effect.type()) || effect.queueNumbers().isEmpty()) {
             return List.of();
         }
-        QueueTally queue = content.queueByNumber(effect.queueNumbers().get(0));
+        QueueContentSummary queue = content.queueByNumber(effect.queueNumbers().get(0));
         return effect.messageNumbers().stream()
                 .filter(number -> queue != null && queue.isLive(number))
                 .toList();
     }
 
-    private String consequence(ContentTally content) {
-        if (!returning(content).isEmpty()) {
+    private String consequence(JournalContentSummary content) {
+        if (!reappearingMessages(content).isEmpty()) {
             return "messages that were removed come back";
         } else if (!effect.holdsMessage()) {
             return "what it says is lost";
@@ -67,7 +67,7 @@ final class LostRecord {
         return queues.isEmpty() ? "none, the message was removed later" : "none, the message is elsewhere in the log";
     }
 
-    Map<String, Object> fields(ContentTally content) {
+    Map<String, Object> fields(JournalContentSummary content) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("position", position);
         fields.put("isIntact", isIntact);
@@ -78,8 +78,8 @@ final class LostRecord {
             fields.put("messageId", effect.messageHeader("messageId"));
         }
         fields.put("consequence", consequence(content));
-        if (!returning(content).isEmpty()) {
-            fields.put("returning", returning(content));
+        if (!reappearingMessages(content).isEmpty()) {
+            fields.put("returning", reappearingMessages(content));
         }
         return fields;
     }

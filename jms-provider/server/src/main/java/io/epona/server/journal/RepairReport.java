@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.ContentTally;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.journal.JournalDamage;
-import io.epona.server.text.FieldText;
+import io.epona.server.text.KeyValueFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +13,8 @@ import java.util.Map;
 final class RepairReport {
     private final JournalRepair repair;
     private final Path target;
-    private final ContentTally content;
-    private final List<JournalFinding> findings;
+    private final JournalContentSummary content;
+    private final List<DamagedJournalRegion> findings;
 
     RepairReport(JournalRepair repair, Path target) {
         this.repair = repair;
@@ -33,15 +33,15 @@ final class RepairReport {
     private long returningMessages() {
         return findings.stream()
                 .flatMap(finding -> finding.lost().stream())
-                .mapToLong(record -> record.returning(content).size())
+                .mapToLong(record -> record.reappearingMessages(content).size())
                 .sum();
     }
 
     private boolean isSomethingUnknown() {
-        return findings.stream().anyMatch(JournalFinding::isUnknown);
+        return findings.stream().anyMatch(DamagedJournalRegion::isUnknown);
     }
 
-    private Map<String, Object> ofFinding(JournalFinding finding) {
+    private Map<String, Object> ofFinding(DamagedJournalRegion finding) {
         return finding.fields(content, repair.missing());
     }
 
@@ -53,7 +53,7 @@ final class RepairReport {
         fields.put("isLossKnown", !isSomethingUnknown());
         fields.put(
                 "segments",
-                repair.segmentDamages().stream().map(JournalText::of).toList());
+                repair.segmentDamages().stream().map(JournalReportFormat::of).toList());
         fields.put("damage", findings.stream().map(this::ofFinding).toList());
         fields.put("notes", repair.notes());
         fields.put("tornTail", repair.tornTail());
@@ -73,14 +73,14 @@ final class RepairReport {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (JournalDamage damage : repair.segmentDamages()) {
-            lines.add("segment: " + FieldText.of(JournalText.of(damage)));
+            lines.add("segment: " + KeyValueFormat.of(JournalReportFormat.of(damage)));
         }
         findings.forEach(finding -> lines.addAll(finding.lines(content, repair.missing())));
         repair.notes().forEach(note -> lines.add("note: " + note));
         if (repair.tornTail() != null) {
             lines.add(repair.tornTail());
         }
-        lines.add((repair.isDamaged() ? "REPAIRED: " : "COPIED: ") + FieldText.of(counts()) + " copy=" + target);
+        lines.add((repair.isDamaged() ? "REPAIRED: " : "COPIED: ") + KeyValueFormat.of(counts()) + " copy=" + target);
         if (isSomethingUnknown()) {
             lines.add(
                     "more messages may be lost, and removed messages may have reappeared, because the content of a"

@@ -1,13 +1,13 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ConnectionOptions;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationConnectionOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -30,15 +30,15 @@ import picocli.CommandLine.Parameters;
             "List the messages in a queue in delivery order, including in-flight ones, without consuming them.",
             "With --json, also prints properties and bodies; bodies are formatted as by epona receive."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesBrowseCommand implements Callable<Integer>, Verbose {
+final class MessagesBrowseCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
 
     @Mixin
-    private MessageSelection selection;
+    private MessageFilterOptions selection;
 
     @Mixin
     private AdminOptions options;
@@ -49,11 +49,11 @@ final class MessagesBrowseCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         String name = AdminOptions.queueName(queue);
         long limit = selection.limit();
-        try (Connection connection = ConnectionOptions.connect(options.broker());
+        try (Connection connection = DestinationConnectionOptions.connect(options.broker());
                 Session session = connection.createSession();
                 QueueBrowser browser = session.createBrowser(
                         session.createQueue(name), selection.selector().isEmpty() ? null : selection.selector());
@@ -62,17 +62,17 @@ final class MessagesBrowseCommand implements Callable<Integer>, Verbose {
             Enumeration<?> messages = browser.getEnumeration();
             for (long count = 0; count < limit && messages.hasMoreElements(); count++) {
                 Message message = (Message) messages.nextElement();
-                Map<String, Object> fields = MessageFields.head(message);
+                Map<String, Object> fields = MessageDisplayFields.headers(message);
                 if (options.isJson()) {
-                    fields.put("properties", MessageFields.properties(message));
-                    fields.put("body", BodyText.of(message));
-                    Json.write(fields, out::write);
+                    fields.put("properties", MessageDisplayFields.properties(message));
+                    fields.put("body", MessageBodyFormat.of(message));
+                    JsonWriter.write(fields, out::write);
                     out.println();
                 } else {
-                    out.println(FieldText.of(fields));
+                    out.println(KeyValueFormat.of(fields));
                 }
             }
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

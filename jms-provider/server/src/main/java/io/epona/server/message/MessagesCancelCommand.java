@@ -1,9 +1,9 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,10 +18,10 @@ import picocli.CommandLine.Spec;
         name = "cancel",
         sortOptions = false,
         description = "Remove delayed messages from a queue, and print the count. Other messages are not affected.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesCancelCommand implements Callable<Integer>, Verbose {
+final class MessagesCancelCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -29,7 +29,7 @@ final class MessagesCancelCommand implements Callable<Integer>, Verbose {
     private String queue;
 
     @Mixin
-    private DelayedSelection selection;
+    private DelayedMessageOptions selection;
 
     @Mixin
     private AdminOptions options;
@@ -40,11 +40,11 @@ final class MessagesCancelCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminOptions.queueName(queue);
         String selector = selection.selector();
         long limit = selection.limit();
-        return new MessageSweep(spec.commandLine(), options, "cancelled")
+        return new BulkMessageRunner(spec.commandLine(), options, "cancelled")
                 .run((admin, progress) -> admin.delayed(name).cancel(selector, limit, progress));
     }
 }

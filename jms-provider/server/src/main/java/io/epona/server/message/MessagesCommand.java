@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Browse, purge, move, reschedule, search, trace and replay the messages of a running broker.",
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {
             MessagesBrowseCommand.class,
             MessagesPurgeCommand.class,

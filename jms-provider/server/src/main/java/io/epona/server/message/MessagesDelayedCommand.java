@@ -1,12 +1,12 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.RowTable;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
         name = "delayed",
         sortOptions = false,
         description = "List the delayed messages of a queue, with their due times.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesDelayedCommand implements Callable<Integer>, Verbose {
+final class MessagesDelayedCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {"MESSAGE", "DUE", "SENT", "DELIVERIES", "BYTES"};
 
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
@@ -37,13 +37,13 @@ final class MessagesDelayedCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminOptions.queueName(queue);
-        options.begin();
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new RowTable("delayedMessages", queue, HEADINGS, "messageId", "dueMs", "timestampMs", "deliveries", "bytes")
+            new ReportPrinter("delayedMessages", queue, HEADINGS, "messageId", "dueMs", "timestampMs", "deliveries", "bytes")
                     .print(admin, options);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

@@ -1,12 +1,12 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.RowTable;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -27,10 +27,10 @@ import picocli.CommandLine.Parameters;
             "Search for persistent messages, including consumed ones that the journal still retains.",
             "Searches the whole journal unless --from is given."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
-final class MessagesFindCommand implements Callable<Integer>, Verbose {
+final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
 
     @Parameters(
@@ -78,26 +78,26 @@ final class MessagesFindCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        String about = about();
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        String about = reportArgument();
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new RowTable(PastSearch.REPORT, about, HEADINGS, "messageId", "destination", "cameMs", "state", "bytes")
+            new ReportPrinter(HistorySearchArgument.REPORT, about, HEADINGS, "messageId", "destination", "cameMs", "state", "bytes")
                     .print(admin, options);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    private String wholeSelector() {
+    private String combinedSelector() {
         List<String> conditions = new ArrayList<>();
         if (id != null) {
-            conditions.add("JMSMessageID = " + DeadLetterReturn.quoted(id));
+            conditions.add("JMSMessageID = " + DeadLetterRedrive.quoted(id));
         }
         if (correlationId != null) {
-            conditions.add("JMSCorrelationID = " + DeadLetterReturn.quoted(correlationId));
+            conditions.add("JMSCorrelationID = " + DeadLetterRedrive.quoted(correlationId));
         }
         properties.forEach((name, value) -> {
-            String text = name + " = " + DeadLetterReturn.quoted(value);
+            String text = name + " = " + DeadLetterRedrive.quoted(value);
             boolean isNumber = value.matches("-?\\d{1,18}");
             conditions.add(isNumber ? "(" + text + " OR " + name + " = " + value + ")" : text);
         });
@@ -107,16 +107,16 @@ final class MessagesFindCommand implements Callable<Integer>, Verbose {
         return String.join(" AND ", conditions);
     }
 
-    private String about() throws CommandException {
+    private String reportArgument() throws CommandFailedException {
         try {
-            return PastSearch.about(
+            return HistorySearchArgument.of(
                     destination,
                     from,
                     to,
-                    wholeSelector(),
+                    combinedSelector(),
                     InstantSource.system().instant());
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.USAGE, e.getMessage(), e);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -22,10 +22,10 @@ import picocli.CommandLine.Spec;
             "Only their destination changes; delivery delays are preserved.",
             "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
-final class MessagesMoveCommand implements Callable<Integer>, Verbose {
+final class MessagesMoveCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -36,7 +36,7 @@ final class MessagesMoveCommand implements Callable<Integer>, Verbose {
     private String target;
 
     @Mixin
-    private MessageSelection selection;
+    private MessageFilterOptions selection;
 
     @Mixin
     private AdminOptions options;
@@ -47,11 +47,11 @@ final class MessagesMoveCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         String from = AdminOptions.queueName(queue);
         String to = AdminOptions.queueName(target);
         long limit = selection.limit();
-        return new MessageSweep(spec.commandLine(), options, "moved")
+        return new BulkMessageRunner(spec.commandLine(), options, "moved")
                 .run((admin, progress) -> admin.move(from, to, selection.selector(), limit, progress));
     }
 }

@@ -1,9 +1,9 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
             "Remove the current messages of a queue, including delayed ones, and print the count.",
             "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
-final class MessagesPurgeCommand implements Callable<Integer>, Verbose {
+final class MessagesPurgeCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -32,7 +32,7 @@ final class MessagesPurgeCommand implements Callable<Integer>, Verbose {
     private String queue;
 
     @Mixin
-    private MessageSelection selection;
+    private MessageFilterOptions selection;
 
     @Mixin
     private AdminOptions options;
@@ -43,10 +43,10 @@ final class MessagesPurgeCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminOptions.queueName(queue);
         long limit = selection.limit();
-        return new MessageSweep(spec.commandLine(), options, "purged")
+        return new BulkMessageRunner(spec.commandLine(), options, "purged")
                 .run((admin, progress) -> admin.purge(name, selection.selector(), limit, progress));
     }
 }

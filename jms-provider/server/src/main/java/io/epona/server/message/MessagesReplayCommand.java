@@ -3,15 +3,15 @@ package io.epona.server.message;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.NamedReplay;
 import io.epona.jms.admin.Replay;
-import io.epona.protocol.text.PastTime;
+import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Progress;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.MessageProgressMeter;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.Instant;
@@ -35,10 +35,10 @@ import picocli.CommandLine.Spec;
             "The destination property retentionMs determines how much history is available.",
             "If the replay is interrupted, run the same command again to resume it."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed; run the same command to resume", "2:usage error"})
-final class MessagesReplayCommand implements Callable<Integer>, Verbose {
+final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -85,15 +85,15 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        Replay wanted = wanted(InstantSource.system().instant());
-        options.begin();
-        Progress progress = new Progress(spec.commandLine().getErr(), "replayed");
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        Replay wanted = parseReplay(InstantSource.system().instant());
+        options.applyLogging();
+        MessageProgressMeter progress = new MessageProgressMeter(spec.commandLine().getErr(), "replayed");
         try (EponaAdmin admin = options.connect()) {
             // Name the replay by the times as typed: a relative time resolves differently on each run.
             NamedReplay named = admin.namedReplay("--from " + from + " --to " + to, wanted);
             long number = replay == null ? begin(named) : replay;
-            tell("if interrupted, run the same command with --resume " + number);
+            printNotice("if interrupted, run the same command with --resume " + number);
             progress.start();
             long[] shown = new long[1];
             long count;
@@ -107,10 +107,10 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
             }
             spec.commandLine()
                     .getOut()
-                    .println(options.isJson() ? Json.of(Map.of("replayed", count)) : "replayed=" + count);
+                    .println(options.isJson() ? JsonWriter.of(Map.of("replayed", count)) : "replayed=" + count);
             spec.commandLine().getOut().flush();
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
     private long begin(NamedReplay named) throws JMSException {
@@ -119,19 +119,19 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         }
         NamedReplay.Start start = named.begin();
         if (start.isResumed()) {
-            tell("resuming an interrupted replay with its original time range; use --anew to restart");
+            printNotice("resuming an interrupted replay with its original time range; use --anew to restart");
         }
         return start.number();
     }
 
-    private void tell(String line) {
+    private void printNotice(String line) {
         spec.commandLine().getErr().println(line);
         spec.commandLine().getErr().flush();
     }
 
-    private Replay wanted(Instant now) throws CommandException {
+    private Replay parseReplay(Instant now) throws CommandFailedException {
         String name = AdminOptions.requireName(source);
-        boolean isTopic = Destinations.isTopic(source);
+        boolean isTopic = DestinationUris.isTopic(source);
         if (isTopic && target == null) {
             throw usage("replaying a topic requires --to-queue: source=" + source);
         } else if (isAnew && replay != null) {
@@ -150,15 +150,15 @@ final class MessagesReplayCommand implements Callable<Integer>, Verbose {
         return queue.contains("://") ? queue : "queue://" + queue;
     }
 
-    private static Instant time(String option, String text, Instant now) throws CommandException {
+    private static Instant time(String option, String text, Instant now) throws CommandFailedException {
         try {
-            return PastTime.parse(text, now);
+            return TimeArgumentParser.parse(text, now);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, option + ": " + e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.USAGE, option + ": " + e.getMessage(), e);
         }
     }
 
-    private static CommandException usage(String text) {
-        return new CommandException(ExitCode.USAGE, text, null);
+    private static CommandFailedException usage(String text) {
+        return new CommandFailedException(CliExitCode.USAGE, text, null);
     }
 }

@@ -1,11 +1,11 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.DueTime;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.DueTimeParser;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.Instant;
@@ -26,10 +26,10 @@ import picocli.CommandLine.Spec;
             "Change the due time of delayed messages in a queue, and print the count.",
             "Applies to messages sent with a delivery delay, and to some that are waiting for redelivery."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesRescheduleCommand implements Callable<Integer>, Verbose {
+final class MessagesRescheduleCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
@@ -44,7 +44,7 @@ final class MessagesRescheduleCommand implements Callable<Integer>, Verbose {
     private String to;
 
     @Mixin
-    private DelayedSelection selection;
+    private DelayedMessageOptions selection;
 
     @Mixin
     private AdminOptions options;
@@ -55,20 +55,20 @@ final class MessagesRescheduleCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminOptions.queueName(queue);
         String selector = selection.selector();
         long limit = selection.limit();
         Instant due = due();
-        return new MessageSweep(spec.commandLine(), options, "rescheduled")
+        return new BulkMessageRunner(spec.commandLine(), options, "rescheduled")
                 .run((admin, progress) -> admin.delayed(name).reschedule(selector, due, limit, progress));
     }
 
-    private Instant due() throws CommandException {
+    private Instant due() throws CommandFailedException {
         try {
-            return DueTime.parse(to, InstantSource.system().instant());
+            return DueTimeParser.parse(to, InstantSource.system().instant());
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, "--to: " + e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.USAGE, "--to: " + e.getMessage(), e);
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.RowTable;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
             "From the retained journal: when it was stored, requeued, moved, dead-lettered, replayed and removed.",
             "From the broker's recent trace: which consumers it was delivered to, and why it was removed."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
-final class MessagesTraceCommand implements Callable<Integer>, Verbose {
+final class MessagesTraceCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {"TIME", "EVENT", "DESTINATION", "DETAIL"};
 
     @Parameters(paramLabel = "ID", description = "The JMSMessageID.")
@@ -41,12 +41,12 @@ final class MessagesTraceCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new RowTable("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
+            new ReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
                     .print(admin, options);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

@@ -1,16 +1,16 @@
 package io.epona.server.message;
 
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ConnectionOptions;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Interruption;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationConnectionOptions;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Progress;
+import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -33,19 +33,19 @@ import picocli.CommandLine.Spec;
             "Consume messages and print one body per line: text unchanged, bytes in Base64, maps and streams as JSON.",
             "A message is acknowledged only after its line is written, so a write error leaves it on the broker."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all available messages, or --count messages, received",
             "1:failed, or timed out before --count messages arrived",
             "2:usage error"
         })
-public final class ReceiveCommand implements Callable<Integer>, Verbose {
+public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private ConnectionOptions connection;
+    private DestinationConnectionOptions connection;
 
     @Option(names = "--count", paramLabel = "N", description = "Exit after N messages.")
     private Long count;
@@ -78,19 +78,19 @@ public final class ReceiveCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         log.apply(LogLevel.WARN);
         String destination = connection.destination();
         if (subscription != null && (clientId == null || !connection.isTopic())) {
             throw new ParameterException(spec.commandLine(), "--durable needs a topic and --client-id");
         }
-        Progress progress = new Progress(spec.commandLine().getErr(), "received");
-        Reception reception = new Reception(
+        MessageProgressMeter progress = new MessageProgressMeter(spec.commandLine().getErr(), "received");
+        ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
                 StandardStreams.of(spec).out(),
                 progress,
                 count == null ? Long.MAX_VALUE : count,
                 isFollowing ? Long.MAX_VALUE : timeoutMs);
-        Interruption interruption = Interruption.arm(reception::stop);
+        InterruptHook interruption = InterruptHook.arm(reception::stop);
         try (Connection open = connection.connect()) {
             if (clientId != null) {
                 open.setClientID(clientId);
@@ -102,12 +102,12 @@ public final class ReceiveCommand implements Callable<Integer>, Verbose {
         } finally {
             interruption.disarm();
         }
-        return count == null || progress.count() == count ? ExitCode.OK : ExitCode.FAILED;
+        return count == null || progress.count() == count ? CliExitCode.OK : CliExitCode.FAILED;
     }
 
     private MessageConsumer consumer(Session session, String destination) throws JMSException {
         return subscription == null
-                ? session.createConsumer(Destinations.of(session, destination))
-                : session.createDurableConsumer((Topic) Destinations.of(session, destination), subscription);
+                ? session.createConsumer(DestinationUris.of(session, destination))
+                : session.createDurableConsumer((Topic) DestinationUris.of(session, destination), subscription);
     }
 }

@@ -1,17 +1,17 @@
 package io.epona.server.message;
 
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ConnectionOptions;
-import io.epona.server.shell.Destinations;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Interruption;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationConnectionOptions;
+import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Progress;
+import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.MessageSource;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.MessageBodySource;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -36,17 +36,17 @@ import picocli.CommandLine.Spec;
             "Send each line of standard input as a text message, and report the rate on standard error.",
             "Exits with 0 only if every message is confirmed; otherwise lists the unconfirmed lines."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:all messages confirmed", "1:some messages not confirmed", "2:usage error"})
-public final class SendCommand implements Callable<Integer>, Verbose {
+public final class SendCommand implements Callable<Integer>, VerboseCommand {
     private static final int DEFAULT_WINDOW = 256;
 
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private ConnectionOptions connection;
+    private DestinationConnectionOptions connection;
 
     @ArgGroup
     private Input input;
@@ -99,7 +99,7 @@ public final class SendCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException, InterruptedException {
+    public Integer call() throws CommandFailedException, JMSException, IOException, InterruptedException {
         log.apply(LogLevel.WARN);
         requirePositive("--size", size);
         requirePositive("--window", window());
@@ -108,19 +108,19 @@ public final class SendCommand implements Callable<Integer>, Verbose {
         }
         requirePositive("--transacted-batch", isTransacted() ? mode.batch : 1);
         String destination = connection.destination();
-        Progress progress = new Progress(spec.commandLine().getErr(), "sent");
-        Interruption interruption = Interruption.arm(progress::finish);
-        try (MessageSource source = source();
+        MessageProgressMeter progress = new MessageProgressMeter(spec.commandLine().getErr(), "sent");
+        InterruptHook interruption = InterruptHook.arm(progress::finish);
+        try (MessageBodySource source = source();
                 Connection open = connection.connect();
                 Session session =
                         open.createSession(isTransacted() ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
-                MessageProducer producer = session.createProducer(Destinations.of(session, destination))) {
+                MessageProducer producer = session.createProducer(DestinationUris.of(session, destination))) {
             producer.setDeliveryMode(isNonPersistent ? DeliveryMode.NON_PERSISTENT : DeliveryMode.PERSISTENT);
             producer.setDeliveryDelay(delayMs);
-            SendResult result = new SendResult(progress);
-            Sender sender = isTransacted()
-                    ? new TransactedSender(session, producer, result, mode.batch)
-                    : new WindowedSender(producer, result, window());
+            SendConfirmationTracker result = new SendConfirmationTracker(progress);
+            InputLineSender sender = isTransacted()
+                    ? new TransactedLineSender(session, producer, result, mode.batch)
+                    : new WindowedLineSender(producer, result, window());
             progress.start();
             sendAll(source, session, sender, result);
             progress.finish();
@@ -128,10 +128,10 @@ public final class SendCommand implements Callable<Integer>, Verbose {
         } finally {
             interruption.disarm();
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    private static void sendAll(MessageSource source, Session session, Sender sender, SendResult result)
+    private static void sendAll(MessageBodySource source, Session session, InputLineSender sender, SendConfirmationTracker result)
             throws JMSException, IOException, InterruptedException {
         try {
             String body = source.next();
@@ -144,11 +144,11 @@ public final class SendCommand implements Callable<Integer>, Verbose {
         }
     }
 
-    private MessageSource source() throws IOException {
+    private MessageBodySource source() throws IOException {
         if (input != null && input.count != null) {
-            return MessageSource.generated(input.count, size);
+            return MessageBodySource.generated(input.count, size);
         }
-        return input == null ? MessageSource.input(StandardStreams.of(spec).in()) : MessageSource.file(input.file);
+        return input == null ? MessageBodySource.input(StandardStreams.of(spec).in()) : MessageBodySource.file(input.file);
     }
 
     private boolean isTransacted() {

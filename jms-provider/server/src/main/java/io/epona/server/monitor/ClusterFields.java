@@ -39,7 +39,7 @@ public final class ClusterFields {
                 view.members().stream().map(member -> of(view, member)).toList());
         fields.put(
                 "findings",
-                ClusterFindings.in(view).stream().map(Finding::fields).toList());
+                ClusterFindings.in(view).stream().map(HealthFinding::fields).toList());
         return fields;
     }
 

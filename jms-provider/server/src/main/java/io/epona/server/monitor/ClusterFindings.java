@@ -11,12 +11,12 @@ public final class ClusterFindings {
     private ClusterFindings() {}
 
     /** Returns the most severe first: divergence, loss of quorum, then each unhealthy member. */
-    public static List<Finding> in(ClusterView view) {
-        List<Finding> findings = new ArrayList<>();
+    public static List<HealthFinding> in(ClusterView view) {
+        List<HealthFinding> findings = new ArrayList<>();
         for (Member member : view.members()) {
             if (!member.alarm().isEmpty()) {
                 findings.add(
-                        new Finding(
+                        new HealthFinding(
                                 subject(member),
                                 "has diverged (critical), it holds committed data that the quorum lacks: directory="
                                         + member.alarm(),
@@ -24,7 +24,7 @@ public final class ClusterFindings {
             }
         }
         if (!view.hasQuorum()) {
-            findings.add(new Finding(
+            findings.add(new HealthFinding(
                     "cluster",
                     "has no quorum, as node " + view.node() + " sees it: " + counts(view),
                     "start the missing nodes, and check the network between the nodes"));
@@ -33,7 +33,7 @@ public final class ClusterFindings {
         return findings;
     }
 
-    private static Optional<Finding> ofRole(ClusterView view, Member member) {
+    private static Optional<HealthFinding> ofRole(ClusterView view, Member member) {
         return switch (member.role()) {
             case LEADER, FOLLOWER -> Optional.empty();
             case ELECTING ->
@@ -59,9 +59,9 @@ public final class ClusterFindings {
         };
     }
 
-    private static Optional<Finding> unhealthy(ClusterView view, Member member, String state, String remedy) {
+    private static Optional<HealthFinding> unhealthy(ClusterView view, Member member, String state, String remedy) {
         String effect = view.hasQuorum() ? ", so the cluster has lost redundancy" : "";
-        return Optional.of(new Finding(
+        return Optional.of(new HealthFinding(
                 subject(member), state + effect + ": address=" + member.address() + " " + counts(view), remedy));
     }
 

@@ -2,12 +2,12 @@ package io.epona.server.monitor;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
-import io.epona.server.text.Table;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
+import io.epona.server.text.AlignedTable;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "status",
         sortOptions = false,
         description = "Show a broker's status, and any problems that need attention.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:running, no problems found",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "2:usage error",
             "4:running, with problems that need attention"
         })
-public final class StatusCommand implements Callable<Integer>, Verbose {
+public final class StatusCommand implements Callable<Integer>, VerboseCommand {
     private static final Set<String> TIMES = Set.of("startedMs", "nowMs", "lastScrubMs");
 
     @Spec
@@ -50,30 +50,30 @@ public final class StatusCommand implements Callable<Integer>, Verbose {
     }
 
     /** Formats timestamps for the table; JSON output keeps the numbers. */
-    private static Object shown(String name, Object value) {
+    private static Object displayValue(String name, Object value) {
         return TIMES.contains(name) && value instanceof Long ms && ms != 0 ? Instant.ofEpochMilli(ms) : value;
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
-        BrokerView view;
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
+        BrokerStatusSnapshot view;
         try (EponaAdmin admin = options.connect()) {
-            view = BrokerView.of(admin);
+            view = BrokerStatusSnapshot.of(admin);
         }
-        List<Finding> findings = Finding.in(view);
+        List<HealthFinding> findings = HealthFinding.in(view);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
             Map<String, Object> fields = new LinkedHashMap<>(view.status());
-            fields.put("findings", findings.stream().map(Finding::fields).toList());
-            out.println(Json.of(fields));
+            fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
+            out.println(JsonWriter.of(fields));
         } else {
-            Table table = new Table("BROKER", options.broker().url());
-            view.status().forEach((name, value) -> table.add(name, shown(name, value)));
+            AlignedTable table = new AlignedTable("BROKER", options.broker().url());
+            view.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));
         }
         out.flush();
-        return findings.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
+        return findings.isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 }

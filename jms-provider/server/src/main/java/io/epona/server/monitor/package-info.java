@@ -1,5 +1,5 @@
 /**
  * Broker monitoring: status, Prometheus metrics and health findings. Entry type: {@link
- * io.epona.server.monitor.BrokerView}.
+ * io.epona.server.monitor.BrokerStatusSnapshot}.
  */
 package io.epona.server.monitor;

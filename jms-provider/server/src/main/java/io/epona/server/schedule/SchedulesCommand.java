@@ -1,6 +1,6 @@
 package io.epona.server.schedule;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Manage cron schedules, on which the broker sends recurring messages.",
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {SchedulesCreateCommand.class, SchedulesListCommand.class, SchedulesDeleteCommand.class})
 public final class SchedulesCommand implements Runnable {
     @Spec

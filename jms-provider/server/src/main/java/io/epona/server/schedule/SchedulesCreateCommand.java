@@ -3,10 +3,10 @@ package io.epona.server.schedule;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
         name = "create",
         sortOptions = false,
         description = "Create a schedule that sends one text message each time a cron expression fires.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created", "1:failed, or the schedule already exists", "2:usage error"})
-final class SchedulesCreateCommand implements Callable<Integer>, Verbose {
+final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Schedule name.")
     private String name;
 
@@ -64,22 +64,22 @@ final class SchedulesCreateCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminOptions.requireName(destination);
         Schedule schedule = new Schedule(name, cron, zone(), destination, body, properties);
-        options.begin();
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.createSchedule(schedule);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    private ZoneId zone() throws CommandException {
+    private ZoneId zone() throws CommandFailedException {
         try {
             return zone == null ? ZoneId.systemDefault() : ZoneId.of(zone);
         } catch (DateTimeException e) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
                     "--zone: no such time zone: value=" + zone + " allowed=Europe/Berlin,UTC,+01:00",
                     e);
         }

@@ -2,10 +2,10 @@ package io.epona.server.schedule;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,10 +18,10 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         sortOptions = false,
         description = "Delete a schedule. Messages that it has already sent are kept.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:deleted", "1:failed, or no such schedule", "2:usage error"})
-final class SchedulesDeleteCommand implements Callable<Integer>, Verbose {
+final class SchedulesDeleteCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "NAME", description = "Schedule name.")
     private String name;
 
@@ -34,11 +34,11 @@ final class SchedulesDeleteCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.deleteSchedule(name);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

@@ -1,12 +1,12 @@
 package io.epona.server.schedule;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.RowTable;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,10 +18,10 @@ import picocli.CommandLine.Mixin;
         name = "list",
         sortOptions = false,
         description = "List schedules and their next fire times.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class SchedulesListCommand implements Callable<Integer>, Verbose {
+final class SchedulesListCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {"NAME", "CRON", "ZONE", "DESTINATION", "NEXT"};
 
     @Mixin
@@ -33,12 +33,12 @@ final class SchedulesListCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new RowTable("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
+            new ReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
                     .print(admin, options);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

@@ -16,7 +16,7 @@ public final class AdminOptions {
     private CommandSpec command;
 
     @Mixin
-    private BrokerAddress broker;
+    private BrokerLoginOptions broker;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
@@ -37,42 +37,42 @@ public final class AdminOptions {
         return log.isVerbose();
     }
 
-    public BrokerAddress broker() {
+    public BrokerLoginOptions broker() {
         return broker;
     }
 
     /** Applies the logging options. Call this first. */
-    public void begin() {
+    public void applyLogging() {
         log.apply(LogLevel.WARN);
     }
 
     /** Connects. The caller closes the connection. */
-    public EponaAdmin connect() throws CommandException, JMSException, IOException {
+    public EponaAdmin connect() throws CommandFailedException, JMSException, IOException {
         return connect(broker.password());
     }
 
     /** Connects with a given password, for a command that connects repeatedly and must prompt only once. */
-    public EponaAdmin connect(String password) throws CommandException, JMSException {
+    public EponaAdmin connect(String password) throws CommandFailedException, JMSException {
         try {
             return EponaAdmin.connect(broker.url(), broker.user(), password);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, ErrorLine.cause(e), e);
+            throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
         }
     }
 
     /** The name in {@code queue://name}. */
-    public static String queueName(String destination) throws CommandException {
-        if (!Destinations.isValid(destination) || Destinations.isTopic(destination)) {
-            throw new CommandException(ExitCode.USAGE, "queue must be queue://name: destination=" + destination, null);
+    public static String queueName(String destination) throws CommandFailedException {
+        if (!DestinationUris.isValid(destination) || DestinationUris.isTopic(destination)) {
+            throw new CommandFailedException(CliExitCode.USAGE, "queue must be queue://name: destination=" + destination, null);
         }
         return name(destination);
     }
 
     /** The name in {@code queue://name} or {@code topic://name}. */
-    public static String requireName(String destination) throws CommandException {
-        if (!Destinations.isValid(destination)) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+    public static String requireName(String destination) throws CommandFailedException {
+        if (!DestinationUris.isValid(destination)) {
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
                     "destination must be queue://name or topic://name: destination=" + destination,
                     null);
         }

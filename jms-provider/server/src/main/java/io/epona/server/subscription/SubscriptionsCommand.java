@@ -1,6 +1,6 @@
 package io.epona.server.subscription;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Create durable subscriptions, and move them to another position in their topic's history.",
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {SubscriptionsCreateCommand.class, SubscriptionsSeekCommand.class})
 public final class SubscriptionsCommand implements Runnable {
     @Spec

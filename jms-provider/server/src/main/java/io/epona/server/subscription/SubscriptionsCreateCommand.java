@@ -2,11 +2,11 @@ package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ConnectionOptions;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DestinationConnectionOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
             "Create a durable subscription to a topic before its application connects.",
             "Without --client-id, the subscription is shared and has no client ID."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created", "1:failed, or the subscription already exists", "2:usage error"})
-final class SubscriptionsCreateCommand implements Callable<Integer>, Verbose {
+final class SubscriptionsCreateCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Subscription name.")
     private String name;
 
@@ -70,26 +70,26 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        SubscriptionsSeekCommand.checkPoint("--from", from);
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        SubscriptionsSeekCommand.validatePosition("--from", from);
         if (!topic.startsWith("topic://")) {
-            throw new CommandException(ExitCode.USAGE, "topic must be topic://name: topic=" + topic, null);
+            throw new CommandFailedException(CliExitCode.USAGE, "topic must be topic://name: topic=" + topic, null);
         }
         String topicName = AdminOptions.requireName(topic);
-        options.begin();
-        NewSubscription subscription = new NewSubscription(topicName, name, clientId, isShared, from, selector);
+        options.applyLogging();
+        DurableSubscriptionRequest subscription = new DurableSubscriptionRequest(topicName, name, clientId, isShared, from, selector);
         try (EponaAdmin admin = options.connect()) {
             if (subscription.exists(admin)) {
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw new CommandFailedException(
+                        CliExitCode.FAILED,
                         "subscription exists, use 'epona subscriptions seek' to move it: subscription="
                                 + name,
                         null);
             }
         }
-        try (Connection connection = ConnectionOptions.connect(options.broker())) {
+        try (Connection connection = DestinationConnectionOptions.connect(options.broker())) {
             subscription.create(connection);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

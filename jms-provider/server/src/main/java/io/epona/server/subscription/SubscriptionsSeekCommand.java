@@ -3,10 +3,10 @@ package io.epona.server.subscription;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.text.Beginning;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
             "Move a durable subscription to a position in its topic's history. Its consumers must be closed.",
             "Seeking backwards replays consumed messages and removes none; seeking forwards removes the skipped ones."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or the subscription has consumers", "2:usage error"})
-final class SubscriptionsSeekCommand implements Callable<Integer>, Verbose {
+final class SubscriptionsSeekCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "NAME", description = "Subscription name.")
     private String name;
 
@@ -56,20 +56,20 @@ final class SubscriptionsSeekCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        checkPoint("--to", to);
-        options.begin();
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        validatePosition("--to", to);
+        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.seek(clientId, name, to);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    static void checkPoint(String option, String point) throws CommandException {
+    static void validatePosition(String option, String point) throws CommandFailedException {
         try {
             Beginning.parse(point);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, option + ": " + e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.USAGE, option + ": " + e.getMessage(), e);
         }
     }
 }

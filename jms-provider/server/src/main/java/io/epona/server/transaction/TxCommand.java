@@ -1,6 +1,6 @@
 package io.epona.server.transaction;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "List XA transactions, and resolve in-doubt ones manually.",
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {TxListCommand.class, TxCommitCommand.class, TxRollbackCommand.class, TxForgetCommand.class})
 public final class TxCommand implements Runnable {
     @Spec

@@ -1,9 +1,9 @@
 package io.epona.server.transaction;
 
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -19,10 +19,10 @@ import picocli.CommandLine.Mixin;
             "The transaction manager normally does this itself. Afterwards, the broker reports the branch as unknown.",
             "Use this only if the transaction manager is permanently unavailable."
         },
-        versionProvider = VersionLine.class)
-final class TxForgetCommand implements Callable<Integer>, Verbose {
+        versionProvider = CliVersionProvider.class)
+final class TxForgetCommand implements Callable<Integer>, VerboseCommand {
     @Mixin
-    private BranchDecision decision;
+    private XaDecisionOptions decision;
 
     @Override
     public boolean isVerbose() {
@@ -30,7 +30,7 @@ final class TxForgetCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
-        return decision.make(BranchVerb.FORGET, "forgotten");
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        return decision.execute(BranchVerb.FORGET, "forgotten");
     }
 }

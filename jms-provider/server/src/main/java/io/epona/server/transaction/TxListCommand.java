@@ -1,13 +1,13 @@
 package io.epona.server.transaction;
 
-import io.epona.jms.branch.ListedBranch;
+import io.epona.jms.branch.XaBranchInfo;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.Verbose;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.Json;
+import io.epona.server.shell.VerboseCommand;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,13 +28,13 @@ import picocli.CommandLine.Spec;
             "List XA branches with their state, timestamp, and counts of sent and consumed messages,",
             "followed by the XID, and the client ID and connection that started the branch."
         },
-        versionProvider = VersionLine.class)
-final class TxListCommand implements Callable<Integer>, Verbose {
+        versionProvider = CliVersionProvider.class)
+final class TxListCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private BranchTool tool;
+    private XaCommandSupport tool;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
@@ -48,18 +48,18 @@ final class TxListCommand implements Callable<Integer>, Verbose {
     }
 
     @Override
-    public Integer call() throws CommandException, JMSException, IOException {
+    public Integer call() throws CommandFailedException, JMSException, IOException {
         log.apply(LogLevel.WARN);
-        List<ListedBranch> branches = tool.list();
+        List<XaBranchInfo> branches = tool.list();
         PrintWriter out = spec.commandLine().getOut();
-        for (ListedBranch branch : branches) {
-            out.println(isJson ? Json.of(BranchDesk.fields(branch)) : line(branch));
+        for (XaBranchInfo branch : branches) {
+            out.println(isJson ? JsonWriter.of(XaAdminClient.fields(branch)) : line(branch));
         }
         out.flush();
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    private static String line(ListedBranch branch) {
+    private static String line(XaBranchInfo branch) {
         long sinceMs = branch.preparedMs() == 0 ? branch.startedMs() : branch.preparedMs();
         return String.format(
                 "%-25s %s  sent=%d consumed=%d xid=%s clientId=%s connection=%s",

@@ -3,11 +3,11 @@ package io.epona.server.user;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.Passwords;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.PasswordReader;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "Without --password-file, prompts for the password, or reads standard input if there is no terminal.",
             "A running broker reloads the file automatically."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:user added", "1:failed", "2:usage error"})
 final class UsersAddCommand implements Callable<Integer> {
@@ -71,33 +71,33 @@ final class UsersAddCommand implements Callable<Integer> {
     private int iterations;
 
     @Override
-    public Integer call() throws CommandException, IOException {
+    public Integer call() throws CommandFailedException, IOException {
         try {
             User.checkName(name);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.USAGE, e.getMessage(), e);
         }
         String password = password();
-        file.guarded(() -> {
+        file.translatingErrors(() -> {
             UsersFile.add(file.path(), new User(name, ScramVerifier.of(password.toCharArray(), iterations), roles));
             return null;
         });
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 
-    private String password() throws CommandException, IOException {
+    private String password() throws CommandFailedException, IOException {
         Console console = System.console();
         if (isCertificateOnly) {
             // A random password that is never disclosed.
             return new BigInteger(RANDOM_BITS, new SecureRandom()).toString(Character.MAX_RADIX);
         } else if (passwordFile != null) {
-            return Passwords.ofFile(passwordFile);
+            return PasswordReader.ofFile(passwordFile);
         } else if (console == null) {
-            return Passwords.ofInput(StandardStreams.of(spec).in());
+            return PasswordReader.ofInput(StandardStreams.of(spec).in());
         }
-        String password = Passwords.ofConsole(console, "Password for " + name);
-        if (!password.equals(Passwords.ofConsole(console, "Repeat password"))) {
-            throw new CommandException(ExitCode.FAILED, "passwords do not match", null);
+        String password = PasswordReader.ofConsole(console, "Password for " + name);
+        if (!password.equals(PasswordReader.ofConsole(console, "Repeat password"))) {
+            throw new CommandFailedException(CliExitCode.FAILED, "passwords do not match", null);
         }
         return password;
     }

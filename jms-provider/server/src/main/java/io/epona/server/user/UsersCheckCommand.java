@@ -1,20 +1,20 @@
 package io.epona.server.user;
 
-import io.epona.broker.users.Decision;
-import io.epona.broker.users.Right;
-import io.epona.broker.users.Rights;
-import io.epona.broker.users.Scope;
+import io.epona.broker.users.AuthorizationDecision;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.config.StartDirectory;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.BrokerWorkingDirectory;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
             "Check whether a user has a permission, and show the deciding line of the permissions file.",
             "Reads the files without contacting a broker, so you can test a change before applying it."
         },
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:yes", "1:no, or failed with an error on standard error", "2:usage error"})
 final class UsersCheckCommand implements Callable<Integer> {
@@ -78,14 +78,14 @@ final class UsersCheckCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws CommandException, IOException {
-        Right wanted;
-        Scope scope;
+    public Integer call() throws CommandFailedException, IOException {
+        Permission wanted;
+        PermissionScope scope;
         try {
-            wanted = Right.named(right);
-            scope = Scope.parse(destination);
+            wanted = Permission.named(right);
+            scope = PermissionScope.parse(destination);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.USAGE, e.getMessage(), e);
         }
         if (configFile != null) {
             readConfiguration();
@@ -94,16 +94,16 @@ final class UsersCheckCommand implements Callable<Integer> {
         }
         Users users = users(usersFile == null ? USERS : usersFile);
         if (users.user(name) == null) {
-            throw new CommandException(ExitCode.FAILED, "no such user: user=" + name, null);
+            throw new CommandFailedException(CliExitCode.FAILED, "no such user: user=" + name, null);
         }
-        Decision decision = users.decide(users.user(name), wanted, scope);
+        AuthorizationDecision decision = users.decide(users.user(name), wanted, scope);
         print(decision);
-        return decision.isAllowed() ? ExitCode.OK : ExitCode.FAILED;
+        return decision.isAllowed() ? CliExitCode.OK : CliExitCode.FAILED;
     }
 
-    private void readConfiguration() throws CommandException {
+    private void readConfiguration() throws CommandFailedException {
         try {
-            Configuration configuration = Configuration.read(configFile).startIn(StartDirectory.of(configFile, null));
+            ServerConfiguration configuration = ServerConfiguration.read(configFile).resolvePathsAgainst(BrokerWorkingDirectory.of(configFile, null));
             if (usersFile == null && configuration.has(ConfigKey.USERS)) {
                 usersFile = Path.of(configuration.text(ConfigKey.USERS));
             }
@@ -111,21 +111,21 @@ final class UsersCheckCommand implements Callable<Integer> {
                 rightsFile = Path.of(configuration.text(ConfigKey.RIGHTS));
             }
         } catch (ConfigException e) {
-            throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
     }
 
-    private Users users(Path file) throws CommandException, IOException {
+    private Users users(Path file) throws CommandFailedException, IOException {
         try {
-            return Users.of(UsersFile.read(file), false, rightsFile == null ? null : Rights.read(rightsFile));
+            return Users.of(UsersFile.read(file), false, rightsFile == null ? null : PermissionRules.read(rightsFile));
         } catch (NoSuchFileException e) {
-            throw new CommandException(ExitCode.FAILED, "no such file: file=" + e.getFile(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, "no such file: file=" + e.getFile(), e);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
     }
 
-    private void print(Decision decision) {
+    private void print(AuthorizationDecision decision) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (isJson) {
             fields.put("allowed", decision.isAllowed());
@@ -141,7 +141,7 @@ final class UsersCheckCommand implements Callable<Integer> {
             fields.put("reason", decision.reason());
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.println(isJson ? Json.of(fields) : (decision.isAllowed() ? "yes " : "no ") + FieldText.of(fields));
+        out.println(isJson ? JsonWriter.of(fields) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(fields));
         out.flush();
     }
 }

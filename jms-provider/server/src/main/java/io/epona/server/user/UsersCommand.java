@@ -1,6 +1,6 @@
 package io.epona.server.user;
 
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CliVersionProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
             "The file stores password verifiers, not passwords."
         },
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         subcommands = {UsersAddCommand.class, UsersRemoveCommand.class, UsersListCommand.class, UsersCheckCommand.class
         })
 public final class UsersCommand implements Runnable {

@@ -2,8 +2,8 @@ package io.epona.server.user;
 
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,23 +23,23 @@ final class UsersFileOption {
         return file;
     }
 
-    List<User> read() throws CommandException, IOException {
-        return guarded(() -> UsersFile.read(file));
+    List<User> read() throws CommandFailedException, IOException {
+        return translatingErrors(() -> UsersFile.read(file));
     }
 
     /** An operation on the users file. */
-    interface FileWork<T> {
+    interface FileOperation<T> {
         T run() throws IOException;
     }
 
-    /** Runs an operation, and reports a missing or malformed file as a {@link CommandException}. */
-    <T> T guarded(FileWork<T> work) throws CommandException, IOException {
+    /** Runs an operation, and reports a missing or malformed file as a {@link CommandFailedException}. */
+    <T> T translatingErrors(FileOperation<T> work) throws CommandFailedException, IOException {
         try {
             return work.run();
         } catch (NoSuchFileException e) {
-            throw new CommandException(ExitCode.FAILED, "users file not found: file=" + file, e);
+            throw new CommandFailedException(CliExitCode.FAILED, "users file not found: file=" + file, e);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.FAILED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
     }
 }

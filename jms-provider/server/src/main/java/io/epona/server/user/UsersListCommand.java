@@ -1,11 +1,11 @@
 package io.epona.server.user;
 
 import io.epona.broker.users.User;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.VersionLine;
-import io.epona.server.text.FieldText;
-import io.epona.server.text.Json;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "list",
         sortOptions = false,
         description = "List users and their roles.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class UsersListCommand implements Callable<Integer> {
@@ -37,16 +37,16 @@ final class UsersListCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws CommandException, IOException {
+    public Integer call() throws CommandFailedException, IOException {
         PrintWriter out = spec.commandLine().getOut();
         for (User user : file.read()) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("user", user.name());
             fields.put("roles", List.copyOf(user.roles()));
             fields.put("iterations", user.verifier().iterations());
-            out.println(isJson ? Json.of(fields) : FieldText.of(fields));
+            out.println(isJson ? JsonWriter.of(fields) : KeyValueFormat.of(fields));
         }
         out.flush();
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

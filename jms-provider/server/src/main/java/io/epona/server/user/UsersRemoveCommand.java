@@ -1,9 +1,9 @@
 package io.epona.server.user;
 
 import io.epona.broker.users.UsersFile;
-import io.epona.server.shell.CommandException;
-import io.epona.server.shell.ExitCode;
-import io.epona.server.shell.VersionLine;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "remove",
         sortOptions = false,
         description = "Remove a user. A running broker disconnects the user when it reloads the file.",
-        versionProvider = VersionLine.class,
+        versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:removed", "1:failed, or no such user", "2:usage error"})
 final class UsersRemoveCommand implements Callable<Integer> {
@@ -26,11 +26,11 @@ final class UsersRemoveCommand implements Callable<Integer> {
     private UsersFileOption file;
 
     @Override
-    public Integer call() throws CommandException, IOException {
-        boolean wasThere = file.guarded(() -> UsersFile.remove(file.path(), name));
+    public Integer call() throws CommandFailedException, IOException {
+        boolean wasThere = file.translatingErrors(() -> UsersFile.remove(file.path(), name));
         if (!wasThere) {
-            throw new CommandException(ExitCode.FAILED, "no such user: user=" + name + " file=" + file.path(), null);
+            throw new CommandFailedException(CliExitCode.FAILED, "no such user: user=" + name + " file=" + file.path(), null);
         }
-        return ExitCode.OK;
+        return CliExitCode.OK;
     }
 }

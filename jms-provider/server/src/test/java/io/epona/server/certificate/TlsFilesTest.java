@@ -36,7 +36,7 @@ class TlsFilesTest {
     @TempDir
     static Path directory;
 
-    private static TestAuthority authority;
+    private static TestCertificateAuthority authority;
     /** A certificate followed by its key. */
     private static String ec;
 
@@ -45,7 +45,7 @@ class TlsFilesTest {
 
     @BeforeAll
     static void makeCertificates() throws Exception {
-        authority = TestAuthority.in(directory);
+        authority = TestCertificateAuthority.in(directory);
         ec = Files.readString(authority.issue("ec", "CN=ec", 2, "-groupname", "secp256r1"));
         rsa = Files.readString(authority.issue("rsa", "CN=rsa", 2, "-keyalg", "RSA", "-keysize", "2048"));
         password =
@@ -99,7 +99,7 @@ class TlsFilesTest {
         Cipher cipher = Cipher.getInstance(algorithm);
         cipher.init(Cipher.ENCRYPT_MODE, secret);
         byte[] hidden = cipher.doFinal(decoded(key(pem)));
-        return TestAuthority.pem(
+        return TestCertificateAuthority.pem(
                 "ENCRYPTED PRIVATE KEY", new EncryptedPrivateKeyInfo(cipher.getParameters(), hidden).getEncoded());
     }
 
@@ -114,13 +114,13 @@ class TlsFilesTest {
         byte[] ofRsa = older(decoded(key(rsa)));
         read(
                 file("chain.pem", certificates(rsa)),
-                file("older.pem", TestAuthority.pem("RSA PRIVATE KEY", ofRsa)),
+                file("older.pem", TestCertificateAuthority.pem("RSA PRIVATE KEY", ofRsa)),
                 null);
         String parameters = "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
         byte[] ofEc = withPublicKey(older(decoded(key(ec))));
         read(
                 file("chain.pem", certificates(ec)),
-                file("older.pem", parameters + TestAuthority.pem("EC PRIVATE KEY", ofEc)),
+                file("older.pem", parameters + TestCertificateAuthority.pem("EC PRIVATE KEY", ofEc)),
                 null);
     }
 
@@ -155,7 +155,7 @@ class TlsFilesTest {
         store.load(null, null);
         KeyStore ofAuthority =
                 KeyStore.getInstance(directory.resolve("authority.p12").toFile(), PASSWORD);
-        store.setCertificateEntry("one", ofAuthority.getCertificate(TestAuthority.NAME));
+        store.setCertificateEntry("one", ofAuthority.getCertificate(TestCertificateAuthority.NAME));
         Path file = directory.resolve("trust.p12");
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, PASSWORD);

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.monitor.Finding;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.monitor.HealthFinding;
 import io.epona.testing.Ports;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -28,10 +28,10 @@ class ClusterCheckTest {
         Files.writeString(
                 Files.createDirectories(root.resolve("proc/sys/net/core")).resolve("rmem_max"), "212992\n");
         Files.writeString(root.resolve("proc/sys/net/core/wmem_max"), "2097152\n");
-        Examination examination = new Examination();
+        DoctorReport examination = new DoctorReport();
         try (ServerSocket node = new ServerSocket(Ports.next(), 1, host);
                 DatagramSocket firewall = new DatagramSocket(node.getLocalPort() + 1, host)) {
-            Configuration configuration = Configuration.defaults()
+            ServerConfiguration configuration = ServerConfiguration.defaults()
                     .override(ConfigKey.CLUSTER_NODE, 0)
                     .override(
                             ConfigKey.CLUSTER_MEMBERS,
@@ -41,7 +41,7 @@ class ClusterCheckTest {
             new ClusterCheck(root, examination).run(configuration, Instant.EPOCH);
 
             List<String> lines =
-                    examination.findings().stream().map(Finding::line).toList();
+                    examination.findings().stream().map(HealthFinding::line).toList();
             assertEquals(3, lines.size(), lines::toString);
             assertTrue(lines.get(0).contains("node 1 does not respond over UDP"), lines::toString);
             assertTrue(lines.get(0).contains("ports=[" + firewall.getLocalPort() + "]"), lines::toString);

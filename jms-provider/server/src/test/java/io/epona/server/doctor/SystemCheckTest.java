@@ -22,7 +22,7 @@ class SystemCheckTest {
     }
 
     private List<String> subjects(int connections, long heap) {
-        Examination examination = new Examination();
+        DoctorReport examination = new DoctorReport();
         new SystemCheck(root, "17", examination).run(connections, heap);
         return examination.findings().stream().map(finding -> finding.subject()).toList();
     }

@@ -24,13 +24,13 @@ class MonitoringFilesTest {
     private static final Path MANUAL = Path.of("../../docs/monitoring.md");
     private static final Path CLUSTER_MANUAL = Path.of("../../docs/cluster-monitoring.md");
     private static final Path FILES = Path.of("../../docs/monitoring");
-    private static final List<String> HISTOGRAMS = List.of(Metrics.SYNC_SECONDS, Metrics.STAGE_SECONDS);
+    private static final List<String> HISTOGRAMS = List.of(PrometheusCollector.SYNC_SECONDS, PrometheusCollector.STAGE_SECONDS);
     private static final Pattern NAME = Pattern.compile("\\bepona_\\w+");
 
     @Test
     void shouldListTheMetricsAsTheManualDoes() throws IOException {
-        Map<Boolean, List<String>> rows = Arrays.stream(Metric.values())
-                .map(Metric::row)
+        Map<Boolean, List<String>> rows = Arrays.stream(PrometheusMetric.values())
+                .map(PrometheusMetric::row)
                 .collect(Collectors.partitioningBy(row -> row.startsWith("| `epona_cluster_")));
         List<String> ofBroker = rows.get(false);
         List<String> documented = metricRows(MANUAL);
@@ -76,7 +76,7 @@ class MonitoringFilesTest {
 
     @Test
     void shouldUseOnlyExistingMetricsInAlertsAndDashboards() throws IOException {
-        Set<String> known = Arrays.stream(Metric.values()).map(Metric::fullName).collect(Collectors.toSet());
+        Set<String> known = Arrays.stream(PrometheusMetric.values()).map(PrometheusMetric::fullName).collect(Collectors.toSet());
         HISTOGRAMS.forEach(name -> known.add(name + "_bucket"));
         for (String file : List.of("epona-alerts.yml", "epona-dashboard.json")) {
             Set<String> unknown = new TreeSet<>();

@@ -30,12 +30,12 @@ class ClientCertificateTest {
     @TempDir
     static Path directory;
 
-    private static Certificates certificates;
+    private static TestCertificates certificates;
     private static Path users;
 
     @BeforeAll
     static void makeCertificatesAndUsers() throws Exception {
-        certificates = new Certificates(directory);
+        certificates = new TestCertificates(directory);
         users = directory.resolve("users.txt");
         ScramVerifier verifier = ScramVerifier.of(PASSWORD.toCharArray(), ScramVerifier.MIN_ITERATIONS);
         UsersFile.add(users, new User("alice", verifier, Set.of(User.ADMIN)));
@@ -76,7 +76,7 @@ class ClientCertificateTest {
 
     @Test
     void shouldRejectACertificateFromAnotherCa() throws Exception {
-        Certificates strange = new Certificates(directory.resolve("other"));
+        TestCertificates strange = new TestCertificates(directory.resolve("other"));
         try (EponaBroker broker =
                 certificates.builder(ClientCertificates.REQUIRED).start()) {
             refusal("EPONA-1016", showing(strange.alice, broker));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.http.HttpPort;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.http.ManagementHttpServer;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,11 +20,11 @@ class HttpsTest {
 
     @Test
     void shouldPresentTheBrokerCertificate() throws Exception {
-        Certificates certificates = new Certificates(directory);
-        Configuration configuration = Configuration.defaults()
+        TestCertificates certificates = new TestCertificates(directory);
+        ServerConfiguration configuration = ServerConfiguration.defaults()
                 .override(ConfigKey.PORT, 0)
                 .override(ConfigKey.TLS_CERTIFICATE, certificates.broker);
-        try (HttpPort http = HttpPort.open(configuration, List.of())) {
+        try (ManagementHttpServer http = ManagementHttpServer.open(configuration, List.of())) {
             assertTrue(http.url().startsWith("https://127.0.0.1:"), http.url());
             int port = URI.create(http.url()).getPort();
 

@@ -39,11 +39,11 @@ class TlsTest {
     @TempDir
     static Path directory;
 
-    private static Certificates certificates;
+    private static TestCertificates certificates;
 
     @BeforeAll
     static void makeCertificates() throws Exception {
-        certificates = new Certificates(directory);
+        certificates = new TestCertificates(directory);
     }
 
     private static EponaBroker start() throws BrokerStartException {
@@ -152,7 +152,7 @@ class TlsTest {
     @Test
     void shouldTryTheNextHostWhenOneIsUntrusted() throws Exception {
         Path other = Files.createDirectory(directory.resolve("other"));
-        Certificates strange = new Certificates(other);
+        TestCertificates strange = new TestCertificates(other);
         try (EponaBroker wrong = strange.builder(ClientCertificates.NONE).start();
                 EponaBroker right = start()) {
             String hosts = "epona+tls://127.0.0.1:" + wrong.port() + ",localhost:" + right.port();

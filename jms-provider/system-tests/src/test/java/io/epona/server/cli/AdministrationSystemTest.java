@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,13 +47,13 @@ class AdministrationSystemTest {
 
     private List<String> output(String... arguments) throws IOException, InterruptedException {
         CliRun command = CliRun.run("", withUrl(arguments));
-        assertEquals(ExitCode.OK, command.exitCode(), command.err()::toString);
+        assertEquals(CliExitCode.OK, command.exitCode(), command.err()::toString);
         return command.out();
     }
 
     @Test
     void shouldListAndDescribeDestinations() throws Exception {
-        assertEquals(ExitCode.OK, execute("destinations", "create", "topic://news", "queue://a.b"));
+        assertEquals(CliExitCode.OK, execute("destinations", "create", "topic://news", "queue://a.b"));
 
         List<String> table = output("destinations", "list");
 
@@ -70,15 +70,15 @@ class AdministrationSystemTest {
                 List.of("destination=topic://news messages=0 inFlight=0 delayed=0 bytes=0 consumers=0 subscriptions=0"),
                 output("destinations", "stats", "topic://news"));
         assertEquals(
-                ExitCode.FAILED,
+                CliExitCode.FAILED,
                 CliRun.run("", withUrl("destinations", "stats", "queue://news")).exitCode());
-        assertEquals(ExitCode.USAGE, execute("destinations", "stats", "news"));
+        assertEquals(CliExitCode.USAGE, execute("destinations", "stats", "news"));
     }
 
     @Test
     void shouldSetDestinationProperties() throws Exception {
         assertEquals(
-                ExitCode.OK,
+                CliExitCode.OK,
                 execute(
                         "destinations",
                         "create",
@@ -88,7 +88,7 @@ class AdministrationSystemTest {
                         "--set",
                         "expiryQueue=x"));
         assertEquals(
-                ExitCode.OK,
+                CliExitCode.OK,
                 execute("destinations", "set", "queue://bills", "redeliveryDelayMs=7", "--unset", "expiryQueue"));
 
         assertEquals(
@@ -96,16 +96,16 @@ class AdministrationSystemTest {
                         + "\"bytes\":0,\"consumers\":0,"
                         + "\"properties\":{\"maxDeliveries\":\"5\",\"redeliveryDelayMs\":\"7\"}}"),
                 output("destinations", "list", "bills", "--json"));
-        assertEquals(ExitCode.FAILED, execute("destinations", "set", "queue://bills", "maxDeliveries=many"));
-        assertEquals(ExitCode.FAILED, execute("destinations", "set", "queue://nobody", "maxDeliveries=1"));
-        assertEquals(ExitCode.USAGE, execute("destinations", "set", "queue://bills"));
-        assertEquals(ExitCode.USAGE, execute("destinations", "set", "queue://bills", "maxDeliveries"));
+        assertEquals(CliExitCode.FAILED, execute("destinations", "set", "queue://bills", "maxDeliveries=many"));
+        assertEquals(CliExitCode.FAILED, execute("destinations", "set", "queue://nobody", "maxDeliveries=1"));
+        assertEquals(CliExitCode.USAGE, execute("destinations", "set", "queue://bills"));
+        assertEquals(CliExitCode.USAGE, execute("destinations", "set", "queue://bills", "maxDeliveries"));
     }
 
     @Test
     void shouldPauseAndResume() throws Exception {
         assertEquals(
-                ExitCode.OK,
+                CliExitCode.OK,
                 execute("destinations", "pause", "queue://orders", "--receivers", "--reason", "disk is changed"));
 
         List<String> table = output("destinations", "list");
@@ -115,15 +115,15 @@ class AdministrationSystemTest {
                 .get(0)
                 .contains("\"paused\":\"receivers\",\"pauseReason\":\"disk is changed\""));
 
-        assertEquals(ExitCode.OK, execute("destinations", "resume", "queue://orders"));
+        assertEquals(CliExitCode.OK, execute("destinations", "resume", "queue://orders"));
         assertFalse(output("destinations", "list").get(0).contains("PAUSED"));
-        assertEquals(ExitCode.FAILED, execute("destinations", "pause", "queue://nobody"));
-        assertEquals(ExitCode.USAGE, execute("destinations", "pause", "orders"));
+        assertEquals(CliExitCode.FAILED, execute("destinations", "pause", "queue://nobody"));
+        assertEquals(CliExitCode.USAGE, execute("destinations", "pause", "orders"));
     }
 
     @Test
     void shouldShowLimits() throws Exception {
-        assertEquals(ExitCode.OK, execute("destinations", "set", "queue://orders", "maxMessages=9", "atLimit=refuse"));
+        assertEquals(CliExitCode.OK, execute("destinations", "set", "queue://orders", "maxMessages=9", "atLimit=refuse"));
 
         String stats = output("destinations", "stats", "queue://orders").get(0);
 
@@ -132,13 +132,13 @@ class AdministrationSystemTest {
 
     @Test
     void shouldRequireForceToDeleteADestinationInUse() throws Exception {
-        assertEquals(ExitCode.FAILED, execute("destinations", "delete", "queue://orders"));
+        assertEquals(CliExitCode.FAILED, execute("destinations", "delete", "queue://orders"));
 
         assertEquals(
                 List.of("{\"deleted\":\"queue://orders\",\"droppedMessages\":5}"),
                 output("destinations", "delete", "queue://orders", "--force", "--json"));
 
-        assertEquals(ExitCode.FAILED, execute("destinations", "delete", "queue://orders"), "there is none");
+        assertEquals(CliExitCode.FAILED, execute("destinations", "delete", "queue://orders"), "there is none");
     }
 
     @Test
@@ -149,15 +149,15 @@ class AdministrationSystemTest {
         assertTrue(browsed.get(0).endsWith("\"body\":\"text 3\"}"), browsed.get(0));
 
         assertEquals(List.of("purged=2 leftInFlight=0"), output("messages", "purge", "queue://orders", "--limit", "2"));
-        assertEquals(ExitCode.FAILED, execute("messages", "move", "queue://orders", "queue://kept"), "no target");
-        assertEquals(ExitCode.OK, execute("destinations", "create", "queue://kept"));
+        assertEquals(CliExitCode.FAILED, execute("messages", "move", "queue://orders", "queue://kept"), "no target");
+        assertEquals(CliExitCode.OK, execute("destinations", "create", "queue://kept"));
         assertEquals(
                 List.of("moved=1 leftInFlight=0"),
                 output("messages", "move", "queue://orders", "queue://kept", "--selector", "index = 4"));
 
-        assertEquals(ExitCode.FAILED, execute("messages", "purge", "queue://orders", "--selector", "index ="));
-        assertEquals(ExitCode.USAGE, execute("messages", "purge", "topic://orders"));
-        assertEquals(ExitCode.USAGE, execute("messages", "purge", "queue://orders", "--limit", "0"));
+        assertEquals(CliExitCode.FAILED, execute("messages", "purge", "queue://orders", "--selector", "index ="));
+        assertEquals(CliExitCode.USAGE, execute("messages", "purge", "topic://orders"));
+        assertEquals(CliExitCode.USAGE, execute("messages", "purge", "queue://orders", "--limit", "0"));
         assertEquals(
                 1, output("messages", "browse", "queue://kept", "--limit", "2").size());
     }

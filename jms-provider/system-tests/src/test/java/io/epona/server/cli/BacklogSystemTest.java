@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -82,7 +82,7 @@ class BacklogSystemTest {
                 assertNull(consumer.receive(50));
             }
             awaitShortLog();
-            assertEquals(ExitCode.OK, broker.terminate(), broker.err()::toString);
+            assertEquals(CliExitCode.OK, broker.terminate(), broker.err()::toString);
         }
     }
 

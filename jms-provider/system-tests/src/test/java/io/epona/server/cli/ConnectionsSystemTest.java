@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSContext;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,11 +29,11 @@ class ConnectionsSystemTest {
             JsonCheck.assertObjects(2, connections);
 
             String id = consumers.get(1).split(" +")[1];
-            assertEquals(ExitCode.OK, CliRun.exitCodeOf("connections", "close", id, "--url", broker.uri()));
-            assertEquals(ExitCode.FAILED, CliRun.exitCodeOf("connections", "close", id, "--url", broker.uri()));
-            assertEquals(ExitCode.USAGE, CliRun.exitCodeOf("consumers", "list", "orders", "--url", broker.uri()));
+            assertEquals(CliExitCode.OK, CliRun.exitCodeOf("connections", "close", id, "--url", broker.uri()));
+            assertEquals(CliExitCode.FAILED, CliRun.exitCodeOf("connections", "close", id, "--url", broker.uri()));
+            assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("consumers", "list", "orders", "--url", broker.uri()));
             CliRun unknown = CliRun.run("", "consumers", "list", "queue://nothing", "--url", broker.uri());
-            assertEquals(ExitCode.FAILED, unknown.exitCode());
+            assertEquals(CliExitCode.FAILED, unknown.exitCode());
         }
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
@@ -65,7 +65,7 @@ class DelayBacklogSystemTest {
                     "ms",
                     firstDueMs - Clock.systemUTC().millis());
             drain(uri, "seed=" + seed);
-            assertEquals(ExitCode.OK, broker.terminate(), broker.err()::toString);
+            assertEquals(CliExitCode.OK, broker.terminate(), broker.err()::toString);
         }
     }
 
@@ -166,14 +166,14 @@ class DelayBacklogSystemTest {
             String uri = broker.awaitReady();
             long startMs = Clock.systemUTC().millis();
             CliRun send = CliRun.run("later", "send", "queue://q", "--url", uri, "--delay-ms", "3000");
-            assertEquals(ExitCode.OK, send.exitCode(), send.err()::toString);
+            assertEquals(CliExitCode.OK, send.exitCode(), send.err()::toString);
             CliRun receive = CliRun.run(
                     "", "receive", "queue://q", "--url", uri, "--count", "1", "--timeout", Long.toString(TIMEOUT_MS));
-            assertEquals(ExitCode.OK, receive.exitCode(), receive.err()::toString);
+            assertEquals(CliExitCode.OK, receive.exitCode(), receive.err()::toString);
             long waitedMs = Clock.systemUTC().millis() - startMs;
             assertTrue(waitedMs >= 3_000, "waitedMs=" + waitedMs);
             CliRun refused = CliRun.run("", "send", "queue://q", "--url", uri, "--delay-ms", "-1");
-            assertEquals(ExitCode.USAGE, refused.exitCode());
+            assertEquals(CliExitCode.USAGE, refused.exitCode());
         }
     }
 }

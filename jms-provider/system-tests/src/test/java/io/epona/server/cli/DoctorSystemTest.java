@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -80,7 +80,7 @@ class DoctorSystemTest {
 
             CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
 
-            assertEquals(ExitCode.INCOMPLETE, doctor.exitCode());
+            assertEquals(CliExitCode.INCOMPLETE, doctor.exitCode());
             assertTrue(line(doctor, "! port ").contains("port=" + other.getLocalPort()));
             assertTrue(line(doctor, "! users ").contains("nobody.txt"));
             assertTrue(line(doctor, "! certificate ").contains(certificate.toString()));
@@ -88,7 +88,7 @@ class DoctorSystemTest {
         }
         Files.writeString(settings, "prot=1\n");
         CliRun misspelt = CliRun.run("", "doctor", "--config", settings.toString());
-        assertEquals(ExitCode.INCOMPLETE, misspelt.exitCode());
+        assertEquals(CliExitCode.INCOMPLETE, misspelt.exitCode());
         assertTrue(line(misspelt, "! settings ").contains("nearest=port"), misspelt.out()::toString);
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.Durability;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
@@ -75,7 +75,7 @@ class DurabilitySystemTest {
             assertReceived(uri, COUNT);
 
             send(uri, messageLevel, COUNT);
-            assertEquals(ExitCode.OK, broker.terminate());
+            assertEquals(CliExitCode.OK, broker.terminate());
         }
         try (CliProcess broker = start(level)) {
             assertReceived(broker.awaitReady(), COUNT);
@@ -86,7 +86,7 @@ class DurabilitySystemTest {
     void shouldRejectAnUnknownLevel() throws Exception {
         CliProcess refused = CliProcess.run("", "run", "--data", directory.toString(), "--durability", "majority");
 
-        assertEquals(ExitCode.USAGE, refused.exitCode());
+        assertEquals(CliExitCode.USAGE, refused.exitCode());
         try (CliProcess broker = start("fsync")) {
             String uri = broker.awaitReady();
             JMSRuntimeException e = assertThrows(JMSRuntimeException.class, () -> send(uri, "disk", 1));

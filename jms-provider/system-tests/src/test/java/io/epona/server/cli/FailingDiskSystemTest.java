@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -184,7 +184,7 @@ class FailingDiskSystemTest {
             uri = broker.awaitReady();
             receive(uri, confirmed.size());
             assertNoneLeft(uri);
-            assertEquals(ExitCode.OK, broker.terminate());
+            assertEquals(CliExitCode.OK, broker.terminate());
             assertTrue(
                     broker.err().stream().anyMatch(line -> line.contains("level=warn") && line.contains("type=tmpfs")),
                     () -> "no warning that this is no disk: " + broker.err());
@@ -215,7 +215,7 @@ class FailingDiskSystemTest {
                 assumeTrue(run("prlimit", "--pid", pid, "--fsize=1048576:1048576") == 0, "prlimit is not there");
                 sendUntilRefused(context, 200);
             }
-            assertEquals(ExitCode.FAILED, broker.exitCode());
+            assertEquals(CliExitCode.FAILED, broker.exitCode());
             String last = broker.err().get(broker.err().size() - 1);
             assertTrue(last.startsWith("epona: broker failed and has stopped: "), last);
         }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -66,7 +66,7 @@ class HugeTransactionSystemTest {
             int otherCount = others.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertEquals(otherCount, count(uri, "others"));
             assertEquals(0, count(uri, "huge"));
-            assertEquals(ExitCode.OK, broker.terminate(), broker.err()::toString);
+            assertEquals(CliExitCode.OK, broker.terminate(), broker.err()::toString);
         } finally {
             isOver.set(true);
             worker.shutdownNow();

@@ -3,7 +3,7 @@ package io.epona.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +32,9 @@ class JournalFailureSystemTest {
             CliProcess send =
                     CliProcess.run("", "send", "queue://orders", "--url", url, "--count", COUNT, "--size", SIZE);
 
-            assertEquals(ExitCode.FAILED, send.exitCode(), send.err()::toString);
+            assertEquals(CliExitCode.FAILED, send.exitCode(), send.err()::toString);
             assertTrue(last(send.err()).startsWith("epona: not confirmed: lines="), send.err()::toString);
-            assertEquals(ExitCode.FAILED, broker.exitCode());
+            assertEquals(CliExitCode.FAILED, broker.exitCode());
             assertTrue(last(broker.err()).startsWith("epona: broker failed and has stopped: "), broker.err()::toString);
         }
     }

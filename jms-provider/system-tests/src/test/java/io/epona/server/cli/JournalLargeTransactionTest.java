@@ -8,7 +8,7 @@ import io.epona.broker.settings.Limits;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -132,18 +132,18 @@ class JournalLargeTransactionTest {
         CliRun dump = journal("dump", original(), "--type", "PendingAdded,PendingCommitted,BranchPending");
         CliRun export = journal("export", original());
 
-        assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify));
+        assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify));
         assertSays(stats, "\"liveMessages\":" + COUNT + ",");
         assertSays(stats, "\"transactionsInDoubt\":1,");
         assertSays(stats, "\"name\":\"committed\"");
-        assertEquals(ExitCode.OK, dump.exitCode(), () -> text(dump));
+        assertEquals(CliExitCode.OK, dump.exitCode(), () -> text(dump));
         assertSays(dump, " PendingCommitted transaction=");
         assertSays(dump, " BranchPending branch=");
         long pendingCount = dump.out().stream()
                 .filter(line -> line.contains(" PendingAdded transaction="))
                 .count();
         assertEquals(4 * COUNT + 1, pendingCount, () -> text(dump));
-        assertEquals(ExitCode.OK, export.exitCode(), () -> text(export));
+        assertEquals(CliExitCode.OK, export.exitCode(), () -> text(export));
         assertEquals(1 + COUNT - 1 + 1, export.out().size(), () -> text(export));
         assertSays(export, "committed " + (COUNT - 1) + ".");
         assertSays(export, "committed to the topic");
@@ -157,9 +157,9 @@ class JournalLargeTransactionTest {
         CliRun imported = journal("import", other, "--file", lines.toString());
         CliRun beside = journal("import", original(), "--file", lines.toString());
 
-        assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
+        assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
         assertEquals(texts("committed", 1, COUNT), receive(other, "committed", COUNT - 1));
-        assertEquals(ExitCode.OK, beside.exitCode(), () -> text(beside));
+        assertEquals(CliExitCode.OK, beside.exitCode(), () -> text(beside));
         List<String> twice = new ArrayList<>(texts("committed", 1, COUNT));
         twice.addAll(texts("committed", 1, COUNT));
         assertEquals(twice, receive(original(), "committed", twice.size()));
@@ -179,7 +179,7 @@ class JournalLargeTransactionTest {
         CliRun verify = journal("verify", original());
         CliRun repair = journal("repair", original(), "--to", repaired.toString());
 
-        assertEquals(ExitCode.FAILED, verify.exitCode(), () -> text(verify));
+        assertEquals(CliExitCode.FAILED, verify.exitCode(), () -> text(verify));
         assertSays(verify, "PendingAdded");
         List<String> expected = new ArrayList<>(texts("committed", 1, COUNT));
         expected.remove("committed 7.");

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -89,9 +89,9 @@ class JournalSystemTest {
         CliRun json = journal("verify", "--json");
         CliRun stats = journal("stats");
 
-        assertEquals(ExitCode.OK, sound.exitCode(), () -> text(sound.out()));
+        assertEquals(CliExitCode.OK, sound.exitCode(), () -> text(sound.out()));
         assertContains(sound, ": recovery starts there");
-        assertEquals(ExitCode.FAILED, damaged.exitCode(), () -> text(damaged.out()));
+        assertEquals(CliExitCode.FAILED, damaged.exitCode(), () -> text(damaged.out()));
         assertContains(damaged, "OK: segments=1 ");
         assertContains(damaged, "checkpoint is DAMAGED; no data is lost, but recovery replays the whole log: ");
         assertContains(json, "\"ok\":false,");
@@ -112,7 +112,7 @@ class JournalSystemTest {
 
         CliRun verify = journal("verify");
 
-        assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
+        assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertEquals(1, verify.out().size());
         assertTrue(verify.out().get(0).startsWith("OK: segments=1 records="), verify.out()::toString);
         assertEquals(List.of(), verify.err());
@@ -133,13 +133,13 @@ class JournalSystemTest {
 
         CliRun verify = journal("verify");
 
-        assertEquals(ExitCode.FAILED, verify.exitCode());
+        assertEquals(CliExitCode.FAILED, verify.exitCode());
         assertTrue(DAMAGE.matcher(verify.out().get(0)).matches(), verify.out()::toString);
         assertContains(verify, "\n  neighbouring messages: lastBefore=N firstBehind=N\n");
         assertContains(verify, "type=MessageAdded messages=N queues=orders");
         assertContains(verify, "DAMAGED: places=1 ");
         CliRun json = journal("verify", "--json");
-        assertEquals(ExitCode.FAILED, json.exitCode());
+        assertEquals(CliExitCode.FAILED, json.exitCode());
         JsonCheck.assertObjects(1, json.out());
         assertContains(json, "\"messages\":[N],\"queues\":[\"orders\"]");
     }
@@ -151,7 +151,7 @@ class JournalSystemTest {
 
         CliRun verify = journal("verify");
 
-        assertEquals(ExitCode.FAILED, verify.exitCode());
+        assertEquals(CliExitCode.FAILED, verify.exitCode());
         assertContains(verify, "isIntact=true type=MessageAdded messages=N queues=bills");
         assertContains(verify, "isIntact=false type=MessageAdded messages=N queues=bills");
     }
@@ -174,7 +174,7 @@ class JournalSystemTest {
 
         CliRun verify = journal("verify");
 
-        assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
+        assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertContains(verify, "torn tail, not damage");
         assertContains(verify, "OK: ");
     }
@@ -199,8 +199,8 @@ class JournalSystemTest {
             isRead.set(true);
             sender.join(TIMEOUT_MS);
             assertFalse(sender.isAlive());
-            assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
-            assertEquals(ExitCode.OK, stats.exitCode());
+            assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
+            assertEquals(CliExitCode.OK, stats.exitCode());
             assertContains(stats, "\"name\":\"orders\",\"added\":3,\"removed\":1,\"live\":2}");
         }
     }
@@ -212,7 +212,7 @@ class JournalSystemTest {
         CliRun stats = journal("stats");
         CliRun json = journal("stats", "--json");
 
-        assertEquals(ExitCode.OK, stats.exitCode());
+        assertEquals(CliExitCode.OK, stats.exitCode());
         assertTrue(stats.out().stream().anyMatch(l -> l.matches("\\s+3\\s+1\\s+2\\s+orders")), stats.out()::toString);
         assertTrue(stats.out().stream().anyMatch(l -> l.matches("MessageAdded\\s+5\\s.*")), stats.out()::toString);
         JsonCheck.assertObjects(1, json.out());
@@ -227,7 +227,7 @@ class JournalSystemTest {
         CliRun dump = journal("dump", "--type", "MessageAdded");
         CliRun bodies = journal("dump", "--json", "--bodies", "--type", "MessageAdded,MessagesRemoved,Batch");
 
-        assertEquals(ExitCode.OK, dump.exitCode());
+        assertEquals(CliExitCode.OK, dump.exitCode());
         assertEquals(5, dump.out().size());
         assertContains(dump, " persistent=true priority=7 ");
         assertFalse(text(dump.out()).contains("first order"), dump.out()::toString);
@@ -245,10 +245,10 @@ class JournalSystemTest {
         CliRun none = journal("stats");
         CliRun help = CliRun.run("", "journal", "--help");
 
-        assertEquals(ExitCode.USAGE, type.exitCode());
+        assertEquals(CliExitCode.USAGE, type.exitCode());
         assertTrue(text(type.err()).contains("did you mean MessageAdded?"), type.err()::toString);
-        assertEquals(ExitCode.FAILED, none.exitCode());
+        assertEquals(CliExitCode.FAILED, none.exitCode());
         assertTrue(text(none.err()).contains("no journal here: directory="), none.err()::toString);
-        assertEquals(ExitCode.OK, help.exitCode());
+        assertEquals(CliExitCode.OK, help.exitCode());
     }
 }

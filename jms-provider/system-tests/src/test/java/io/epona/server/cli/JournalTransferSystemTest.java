@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ class JournalTransferSystemTest {
     @Test
     void shouldRoundTripEveryKindOfMessageThroughAJournal() throws Exception {
         try (EponaBroker broker = original.startBroker()) {
-            AllMessages.send(broker.uri());
+            AllMessageTypes.send(broker.uri());
         }
         List<String> before = original.listing();
         other.fill();
@@ -78,33 +78,33 @@ class JournalTransferSystemTest {
         CliRun imported = importLines(List.of(), "--file", file.toString(), "--json");
         CliRun again = export(other, "--queue", "all", "--topic", "prices");
 
-        assertEquals(ExitCode.OK, export.exitCode(), () -> text(export));
+        assertEquals(CliExitCode.OK, export.exitCode(), () -> text(export));
         assertEquals(before, original.listing());
-        assertEquals(1 + AllMessages.EXPORTED_COUNT, export.out().size(), () -> text(export));
+        assertEquals(1 + AllMessageTypes.EXPORTED_COUNT, export.out().size(), () -> text(export));
         JsonCheck.assertObjects(export.out().size(), export.out());
-        assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
-        assertSays(imported, "{\"ok\":true,\"imported\":" + AllMessages.EXPORTED_COUNT + ",\"leftOut\":0,");
+        assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
+        assertSays(imported, "{\"ok\":true,\"imported\":" + AllMessageTypes.EXPORTED_COUNT + ",\"leftOut\":0,");
         assertEquals(withoutNumbers(export.out()), withoutNumbers(again.out()));
         assertEquals(List.of("second order", "third order"), other.receiveAll("orders"));
         try (EponaBroker broker = other.startBroker()) {
-            AllMessages.receive(broker.uri(), true);
+            AllMessageTypes.receive(broker.uri(), true);
         }
     }
 
     @Test
     void shouldSendExportedMessagesToABroker() throws Exception {
         try (EponaBroker broker = original.startBroker()) {
-            AllMessages.send(broker.uri());
+            AllMessageTypes.send(broker.uri());
         }
         CliRun export = export(original);
         try (EponaBroker broker = other.startBroker()) {
-            AllMessages.subscribe(broker.uri());
+            AllMessageTypes.subscribe(broker.uri());
 
             CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
 
-            assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
-            assertSays(imported, "ok=true imported=" + AllMessages.EXPORTED_COUNT + " leftOut=0 ");
-            AllMessages.receive(broker.uri(), false);
+            assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
+            assertSays(imported, "ok=true imported=" + AllMessageTypes.EXPORTED_COUNT + " leftOut=0 ");
+            AllMessageTypes.receive(broker.uri(), false);
         }
     }
 
@@ -121,7 +121,7 @@ class JournalTransferSystemTest {
                 HEADER, delivered.replace("\"number\"", "\"future\":[1],\"number\""), subscribed, unsubscribed));
         CliRun export = export(other);
 
-        assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
+        assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
         assertSays(imported, "ok=true imported=2 leftOut=1 unknownFields=future ");
         assertSays(imported, "unknown fields were ignored: fields=future");
         assertSays(imported, "messages were skipped, because they had expired or their topic has no");
@@ -139,7 +139,7 @@ class JournalTransferSystemTest {
         CliRun imported = importLines(List.of(HEADER, toPattern));
         CliRun export = export(other);
 
-        assertEquals(ExitCode.OK, imported.exitCode(), () -> text(imported));
+        assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
         assertEquals(withoutNumbers(List.of(HEADER, toPattern)), withoutNumbers(export.out()));
         try (EponaBroker broker = other.startBroker();
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
@@ -155,7 +155,7 @@ class JournalTransferSystemTest {
 
             CliRun imported = importLines(List.of(HEADER, FIRST));
 
-            assertEquals(ExitCode.FAILED, imported.exitCode());
+            assertEquals(CliExitCode.FAILED, imported.exitCode());
             assertSays(imported, "epona: journal is in use: directory is held by a process: directory=");
             assertSays(
                     imported, " pid=" + ProcessHandle.current().pid() + "; stop the broker, or send to it with --url");
@@ -174,15 +174,15 @@ class JournalTransferSystemTest {
         CliRun rest = importLines(wrongValue, "--from-line", "4");
         CliRun noHeader = importLines(List.of(FIRST));
 
-        assertEquals(ExitCode.FAILED, first.exitCode());
+        assertEquals(CliExitCode.FAILED, first.exitCode());
         assertSays(first, "{\"ok\":false,\"imported\":1,\"leftOut\":0,\"unknownFields\":[],\"line\":4,");
         assertSays(
                 first,
                 "epona: import stopped at an invalid line: line=4 imported=1 cause=line is not JSON:");
-        assertEquals(ExitCode.FAILED, second.exitCode());
+        assertEquals(CliExitCode.FAILED, second.exitCode());
         assertSays(second, "line=3 imported=1 cause=value does not match its type: field=properties.count type=short");
-        assertEquals(ExitCode.OK, rest.exitCode(), () -> text(rest));
-        assertEquals(ExitCode.FAILED, noHeader.exitCode());
+        assertEquals(CliExitCode.OK, rest.exitCode(), () -> text(rest));
+        assertEquals(CliExitCode.FAILED, noHeader.exitCode());
         assertSays(
                 noHeader, "epona: nothing was imported: line=1 cause=input is not an export, expected the header " + HEADER);
         assertEquals(List.of("first", "first", "last"), other.receiveAll("orders"));
@@ -207,7 +207,7 @@ class JournalTransferSystemTest {
             isExported.set(true);
             sender.join(TIMEOUT_MS);
             assertFalse(sender.isAlive());
-            assertEquals(ExitCode.OK, export.exitCode(), () -> String.join("\n", export.err()));
+            assertEquals(CliExitCode.OK, export.exitCode(), () -> String.join("\n", export.err()));
             JsonCheck.assertObjects(export.out().size(), export.out());
             assertTrue(export.out().stream().anyMatch(line -> line.contains("\"body\":\"third order\"")));
         }
@@ -219,7 +219,7 @@ class JournalTransferSystemTest {
 
         CliRun wrong = export(original, "--queue", "order");
 
-        assertEquals(ExitCode.FAILED, wrong.exitCode());
+        assertEquals(CliExitCode.FAILED, wrong.exitCode());
         assertSays(wrong, "destination=queue://order; did you mean queue://orders?");
     }
 
@@ -237,7 +237,7 @@ class JournalTransferSystemTest {
         CliRun.run("", "journal", "repair", original.directory().toString(), "--to", copy);
 
         assertEquals(before, original.listing());
-        assertEquals(ExitCode.FAILED, export.exitCode());
+        assertEquals(CliExitCode.FAILED, export.exitCode());
         assertSays(export, "damaged: file=" + JournalFiles.SEGMENT + " offset=");
         assertSays(export, "\"body\":\"third order\"");
         assertFalse(text(export).contains("second order"));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.epona.broker.EponaBroker;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class RepairLogSystemTest {
                 directory.resolve("copy").toString());
 
         String output = repair.out() + " " + repair.err();
-        assertEquals(ExitCode.OK, repair.exitCode(), output);
+        assertEquals(CliExitCode.OK, repair.exitCode(), output);
         assertFalse(output.contains("power loss"), output);
     }
 }

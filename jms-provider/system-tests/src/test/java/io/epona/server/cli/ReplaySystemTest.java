@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.wire.MessagesHandledDecoder;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -60,7 +60,7 @@ class ReplaySystemTest {
 
     private CliRun run(String... arguments) throws Exception {
         CliRun command = execute(arguments);
-        assertEquals(ExitCode.OK, command.exitCode(), command.err()::toString);
+        assertEquals(CliExitCode.OK, command.exitCode(), command.err()::toString);
         return command;
     }
 
@@ -122,7 +122,7 @@ class ReplaySystemTest {
 
         assertEquals(
                 List.of("replayed=5"), run((TO_AUDIT + " --anew").split(" ")).out());
-        fails(ExitCode.USAGE, "mutually exclusive", (TO_AUDIT + " --anew --resume 1").split(" "));
+        fails(CliExitCode.USAGE, "mutually exclusive", (TO_AUDIT + " --anew --resume 1").split(" "));
     }
 
     @Test
@@ -132,7 +132,7 @@ class ReplaySystemTest {
         assertEquals(List.of("price 0", "price 4"), ends(null));
         assertEquals(List.of("price 0", "price 4"), ends("reader"));
         fails(
-                ExitCode.FAILED,
+                CliExitCode.FAILED,
                 "subscription exists, use 'epona subscriptions seek' to move it",
                 "subscriptions",
                 "create",
@@ -143,7 +143,7 @@ class ReplaySystemTest {
         run("subscriptions", "create", "named", "topic://prices", "--client-id", "one");
         run("subscriptions", "create", "named", "topic://prices", "--client-id", "other");
         fails(
-                ExitCode.FAILED,
+                CliExitCode.FAILED,
                 "subscription name is ambiguous, specify the client id",
                 "subscriptions",
                 "seek",
@@ -152,7 +152,7 @@ class ReplaySystemTest {
                 "-1h");
         run("subscriptions", "seek", "late", "--to", "-1h", "--client-id", "reader");
         assertEquals(List.of("price 0", "price 4"), ends("reader"));
-        fails(ExitCode.USAGE, "--to: not a time: value=soon", "subscriptions", "seek", "late", "--to", "soon");
+        fails(CliExitCode.USAGE, "--to: not a time: value=soon", "subscriptions", "seek", "late", "--to", "soon");
     }
 
     /** The first and the last of a subscription's five messages. */
@@ -187,25 +187,25 @@ class ReplaySystemTest {
         assertTrue(events.get(1).contains(" stored "), events.get(1));
         assertTrue(events.get(2).contains(" delivered "), events.get(2));
         assertTrue(events.get(3).contains(" left "), events.get(3));
-        fails(ExitCode.USAGE, "destination must be", "messages", "find", "orders");
-        fails(ExitCode.USAGE, "not a time: value=soon", "messages", "find", "--to", "soon");
-        fails(ExitCode.FAILED, "selector", "messages", "find", "--selector", "index >");
+        fails(CliExitCode.USAGE, "destination must be", "messages", "find", "orders");
+        fails(CliExitCode.USAGE, "not a time: value=soon", "messages", "find", "--to", "soon");
+        fails(CliExitCode.FAILED, "selector", "messages", "find", "--selector", "index >");
     }
 
     @Test
     void shouldDescribeTheTimeSyntax() throws Exception {
         fails(
-                ExitCode.USAGE,
+                CliExitCode.USAGE,
                 "--from: not a time: value=yesterday allowed=2026-12-19T10:00:00Z",
                 "messages",
                 "replay",
                 "queue://orders",
                 "--from",
                 "yesterday");
-        fails(ExitCode.USAGE, "--from is missing", "messages", "replay", "queue://orders");
-        fails(ExitCode.USAGE, "requires --to-queue", "messages", "replay", "topic://prices", "--from", "-2h");
+        fails(CliExitCode.USAGE, "--from is missing", "messages", "replay", "queue://orders");
+        fails(CliExitCode.USAGE, "requires --to-queue", "messages", "replay", "topic://prices", "--from", "-2h");
         fails(
-                ExitCode.FAILED,
+                CliExitCode.FAILED,
                 "time is not in the past: from=2999-01-01T00:00:00Z now=",
                 "messages",
                 "replay",

@@ -3,7 +3,7 @@ package io.epona.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -53,7 +53,7 @@ class RunSystemTest {
         try (CliProcess broker = startBroker()) {
             broker.awaitReady();
 
-            assertEquals(ExitCode.OK, broker.terminate());
+            assertEquals(CliExitCode.OK, broker.terminate());
 
             assertEquals(
                     List.of("Epona stopped"),
@@ -66,7 +66,7 @@ class RunSystemTest {
         try (CliProcess broker = startBroker()) {
             broker.awaitReady();
 
-            assertEquals(ExitCode.OK, broker.interrupt());
+            assertEquals(CliExitCode.OK, broker.interrupt());
         }
     }
 
@@ -76,7 +76,7 @@ class RunSystemTest {
             broker.awaitReady();
             broker.write("");
 
-            assertEquals(ExitCode.OK, broker.exitCode());
+            assertEquals(CliExitCode.OK, broker.exitCode());
         }
     }
 
@@ -126,7 +126,7 @@ class RunSystemTest {
     void shouldRejectAnUnknownOptionAndSuggestTheNearest() throws IOException, InterruptedException {
         CliProcess refused = CliProcess.run("", "run", "--prot", "7667");
 
-        assertEquals(ExitCode.USAGE, refused.exitCode());
+        assertEquals(CliExitCode.USAGE, refused.exitCode());
         assertEquals(
                 List.of("epona run: unknown option: --prot; did you mean --port? (see epona run --help)"),
                 refused.err());
@@ -136,7 +136,7 @@ class RunSystemTest {
     void shouldPrintItsVersionWithoutTheSnapshotSuffix() throws IOException, InterruptedException {
         CliProcess version = CliProcess.run("", "--version");
 
-        assertEquals(ExitCode.OK, version.exitCode());
+        assertEquals(CliExitCode.OK, version.exitCode());
         assertTrue(version.out().get(0).matches("Epona \\d+\\.\\d+\\.\\d+ on Java \\d+"), version.out()::toString);
     }
 
@@ -146,7 +146,7 @@ class RunSystemTest {
 
     /** The reason is the last line. Earlier lines may log the progress of startup. */
     private static void assertRefused(CliProcess refused, String detail) throws InterruptedException {
-        assertEquals(ExitCode.START_REFUSED, refused.exitCode());
+        assertEquals(CliExitCode.START_REFUSED, refused.exitCode());
         String last = refused.err().get(refused.err().size() - 1);
         assertTrue(last.startsWith("epona: ") && last.contains(detail), last);
         assertEquals(

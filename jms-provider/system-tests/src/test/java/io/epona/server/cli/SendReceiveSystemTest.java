@@ -3,7 +3,7 @@ package io.epona.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +41,9 @@ class SendReceiveSystemTest {
         CliProcess send = CliProcess.run(String.join("\n", LINES), "send", QUEUE, "--url", url);
         CliProcess receive = CliProcess.run("", "receive", QUEUE, "--url", url);
 
-        assertEquals(ExitCode.OK, send.exitCode(), send.err()::toString);
+        assertEquals(CliExitCode.OK, send.exitCode(), send.err()::toString);
         assertTrue(send.err().get(0).startsWith("sent 4 messages in "), send.err()::toString);
-        assertEquals(ExitCode.OK, receive.exitCode(), receive.err()::toString);
+        assertEquals(CliExitCode.OK, receive.exitCode(), receive.err()::toString);
         assertEquals(LINES, receive.out());
     }
 
@@ -56,7 +56,7 @@ class SendReceiveSystemTest {
         CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "4");
 
         assertEquals(LINES, receive.out());
-        assertEquals(ExitCode.OK, receive.exitCode());
+        assertEquals(CliExitCode.OK, receive.exitCode());
     }
 
     @Test
@@ -82,7 +82,7 @@ class SendReceiveSystemTest {
     void shouldFailIfFewerArriveThanRequested() throws IOException, InterruptedException {
         CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "1", "--timeout", "100");
 
-        assertEquals(ExitCode.FAILED, receive.exitCode());
+        assertEquals(CliExitCode.FAILED, receive.exitCode());
     }
 
     @Test
@@ -124,7 +124,7 @@ class SendReceiveSystemTest {
 
         CliProcess send = CliProcess.run("x\n", "send", QUEUE, "--url", url + "?resumeTimeoutMs=500");
 
-        assertEquals(ExitCode.FAILED, send.exitCode());
+        assertEquals(CliExitCode.FAILED, send.exitCode());
         assertEquals(1, send.err().size(), send.err()::toString);
     }
 
@@ -132,7 +132,7 @@ class SendReceiveSystemTest {
     void shouldRejectAnInvalidDestination() throws IOException, InterruptedException {
         CliRun send = CliRun.run("", "send", "orders", "--url", url);
 
-        assertEquals(ExitCode.USAGE, send.exitCode());
+        assertEquals(CliExitCode.USAGE, send.exitCode());
         assertEquals(
                 List.of("epona: destination must be queue://name or topic://name: destination=orders"), send.err());
     }

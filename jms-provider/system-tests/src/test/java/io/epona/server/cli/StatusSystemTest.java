@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSContext;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,19 +28,19 @@ class StatusSystemTest {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             uri = broker.uri();
             CliRun well = CliRun.run("", "status", "--url", broker.uri());
-            assertEquals(ExitCode.OK, well.exitCode(), well.err()::toString);
+            assertEquals(CliExitCode.OK, well.exitCode(), well.err()::toString);
             assertTrue(well.out().stream().anyMatch(line -> line.matches("connections +1")), well.out()::toString);
 
             try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
                 context.createProducer().send(context.createQueue("DLQ.orders"), "given up");
             }
             CliRun troubled = CliRun.run("", "status", "--url", broker.uri(), "--json");
-            assertEquals(ExitCode.INCOMPLETE, troubled.exitCode());
+            assertEquals(CliExitCode.INCOMPLETE, troubled.exitCode());
             JsonCheck.assertObjects(1, troubled.out());
             assertTrue(troubled.out().get(0).contains("{\"subject\":\"queue://DLQ.orders\""), troubled.out()::toString);
         }
         CliRun gone = CliRun.run("", "status", "--url", uri);
-        assertEquals(ExitCode.FAILED, gone.exitCode());
+        assertEquals(CliExitCode.FAILED, gone.exitCode());
         assertEquals(1, gone.err().size(), gone.err()::toString);
     }
 
@@ -79,7 +79,7 @@ class StatusSystemTest {
 
             CliRun status = CliRun.run("", "status", "--url", broker.uri());
 
-            assertEquals(ExitCode.OK, status.exitCode(), status.out()::toString);
+            assertEquals(CliExitCode.OK, status.exitCode(), status.out()::toString);
         }
     }
 
@@ -100,7 +100,7 @@ class StatusSystemTest {
 
             String taken = Integer.toString(URI.create(ready.group(1)).getPort());
             CliProcess refused = CliProcess.run("", "run", "--memory", "--port", "0", "--http-port", taken);
-            assertEquals(ExitCode.START_REFUSED, refused.exitCode());
+            assertEquals(CliExitCode.START_REFUSED, refused.exitCode());
             assertEquals(1, refused.err().size(), refused.err()::toString);
             assertTrue(refused.err().get(0).contains("http.port=" + taken), refused.err()::toString);
         }

@@ -3,7 +3,7 @@ package io.epona.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,7 +23,7 @@ class TlsSystemTest {
         Path certificates = directory.resolve("certificates");
         CliRun made =
                 CliRun.run("", "certificate", "create", "--client", "alice", "--directory", certificates.toString());
-        assertEquals(ExitCode.OK, made.exitCode(), made.err()::toString);
+        assertEquals(CliExitCode.OK, made.exitCode(), made.err()::toString);
         String text = String.join("\n", made.out()).replace(directory + "/", "");
         assertTrue(Files.readString(MANUAL).contains("```\n" + text + "\n```"), text);
         for (String secret : List.of("authority.p12", "broker.pem", "alice.pem")) {
@@ -40,7 +40,7 @@ class TlsSystemTest {
             String url = broker.awaitReady() + options;
             assertTrue(url.startsWith("epona+tls://localhost:"), url);
             CliRun sent = CliRun.run("a secret\n", "send", "queue://orders", "--url", url);
-            assertEquals(ExitCode.OK, sent.exitCode(), sent.err()::toString);
+            assertEquals(CliExitCode.OK, sent.exitCode(), sent.err()::toString);
             CliRun received = CliRun.run("", "receive", "queue://orders", "--url", url, "--count", "1");
             assertEquals(List.of("a secret"), received.out());
         }
@@ -54,7 +54,7 @@ class TlsSystemTest {
 
         CliProcess refused = CliProcess.run("", "run", "--config", configuration.toString());
 
-        assertEquals(ExitCode.START_REFUSED, refused.exitCode());
+        assertEquals(CliExitCode.START_REFUSED, refused.exitCode());
         assertEquals(
                 List.of("epona: file cannot be used for TLS: file=" + file
                         + " reason=neither PEM nor a PKCS #12 store"),
@@ -64,13 +64,13 @@ class TlsSystemTest {
     @Test
     void shouldRejectInvalidNames() {
         String place = directory.toString();
-        assertEquals(ExitCode.USAGE, CliRun.exitCodeOf("certificate"));
+        assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("certificate"));
         assertEquals(
-                ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "../x"));
+                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "../x"));
         assertEquals(
-                ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "broker"));
+                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "broker"));
         assertEquals(
-                ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--host", "a,dns:b"));
-        assertEquals(ExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--days", "0"));
+                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--host", "a,dns:b"));
+        assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--days", "0"));
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.file.Path;
@@ -78,13 +78,13 @@ class TxSystemTest {
     void shouldReportAHeuristicOutcomeUntilItIsForgotten() throws Exception {
         BranchXid committed = send(1, true);
         BranchXid rolledBack = send(2, true);
-        List<String> listed = run(ExitCode.OK, "tx", "list", "--json", "--url", broker.uri());
+        List<String> listed = run(CliExitCode.OK, "tx", "list", "--json", "--url", broker.uri());
         assertEquals(2, listed.size());
         assertTrue(listed.stream().anyMatch(line -> line.startsWith("{\"xid\":\"7:01:\",\"state\":\"PREPARED\",")));
         assertTrue(listed.stream().allMatch(line -> line.endsWith("\"clientId\":\"mover\"}")));
 
-        run(ExitCode.OK, "tx", "commit", committed.toString(), "--url", broker.uri());
-        run(ExitCode.OK, "tx", "rollback", rolledBack.toString(), "--json", "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "commit", committed.toString(), "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "rollback", rolledBack.toString(), "--json", "--url", broker.uri());
 
         assertEquals(1, messageCount());
         assertEquals(2, resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN).length);
@@ -94,31 +94,31 @@ class TxSystemTest {
         resource.forget(committed);
         resource.forget(rolledBack);
         assertCode(XAException.XAER_NOTA, assertThrows(XAException.class, () -> resource.commit(committed, false)));
-        assertEquals(List.of(), run(ExitCode.OK, "tx", "list", "--url", broker.uri()));
+        assertEquals(List.of(), run(CliExitCode.OK, "tx", "list", "--url", broker.uri()));
     }
 
     /** The first response may have been lost. */
     @Test
     void shouldReportTheOutcomeAgainForARepeatedDecision() throws Exception {
         BranchXid xid = send(5, true);
-        run(ExitCode.OK, "tx", "commit", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "commit", xid.toString(), "--url", broker.uri());
 
-        run(ExitCode.OK, "tx", "commit", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "commit", xid.toString(), "--url", broker.uri());
 
-        run(ExitCode.FAILED, "tx", "rollback", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.FAILED, "tx", "rollback", xid.toString(), "--url", broker.uri());
         assertEquals(1, messageCount());
     }
 
     @Test
     void shouldForgetAnUnclaimedHeuristicOutcome() throws Exception {
         BranchXid xid = send(6, true);
-        run(ExitCode.FAILED, "tx", "forget", xid.toString(), "--url", broker.uri());
-        run(ExitCode.OK, "tx", "rollback", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.FAILED, "tx", "forget", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "rollback", xid.toString(), "--url", broker.uri());
 
-        run(ExitCode.OK, "tx", "forget", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "forget", xid.toString(), "--url", broker.uri());
 
-        assertEquals(List.of(), run(ExitCode.OK, "tx", "list", "--url", broker.uri()));
-        run(ExitCode.FAILED, "tx", "forget", xid.toString(), "--url", broker.uri());
+        assertEquals(List.of(), run(CliExitCode.OK, "tx", "list", "--url", broker.uri()));
+        run(CliExitCode.FAILED, "tx", "forget", xid.toString(), "--url", broker.uri());
     }
 
     @Test
@@ -145,10 +145,10 @@ class TxSystemTest {
     @Test
     void shouldRollBackAnActiveBranch() throws Exception {
         BranchXid xid = send(3, false);
-        run(ExitCode.FAILED, "tx", "commit", xid.toString(), "--url", broker.uri());
-        run(ExitCode.OK, "tx", "rollback", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.FAILED, "tx", "commit", xid.toString(), "--url", broker.uri());
+        run(CliExitCode.OK, "tx", "rollback", xid.toString(), "--url", broker.uri());
         assertCode(XAException.XA_RBROLLBACK, assertThrows(XAException.class, () -> resource.prepare(xid)));
-        run(ExitCode.USAGE, "tx", "commit", "7:zz:", "--url", broker.uri());
-        run(ExitCode.FAILED, "tx", "commit", "7:04:", "--url", broker.uri());
+        run(CliExitCode.USAGE, "tx", "commit", "7:zz:", "--url", broker.uri());
+        run(CliExitCode.FAILED, "tx", "commit", "7:04:", "--url", broker.uri());
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,13 +64,13 @@ class UsersSystemTest {
 
     @Test
     void shouldRejectAnInvalidUser() throws Exception {
-        assertEquals(ExitCode.FAILED, users("list"), "no such file");
-        assertEquals(ExitCode.USAGE, users("add", "#x", "--password-file", right));
-        assertEquals(ExitCode.FAILED, users("add", "x", "--iterations", "4095", "--password-file", right));
+        assertEquals(CliExitCode.FAILED, users("list"), "no such file");
+        assertEquals(CliExitCode.USAGE, users("add", "#x", "--password-file", right));
+        assertEquals(CliExitCode.FAILED, users("add", "x", "--iterations", "4095", "--password-file", right));
         Path empty = Files.createFile(directory.resolve("empty"));
-        assertEquals(ExitCode.FAILED, users("add", "x", "--password-file", empty.toString()));
+        assertEquals(CliExitCode.FAILED, users("add", "x", "--password-file", empty.toString()));
         assertEquals(0, users("add", "x", "--iterations", "4096", "--password-file", right));
-        assertEquals(ExitCode.FAILED, users("remove", "y"), "no such user");
+        assertEquals(CliExitCode.FAILED, users("remove", "y"), "no such user");
         assertTrue(text().contains("x SCRAM-SHA-256$4096:"), file);
     }
 
@@ -100,10 +100,10 @@ class UsersSystemTest {
         assertEquals(1, no.exitCode());
         assertEquals(1, users("check", "alice", "receive", "queue://a", "--rights", rights.toString()), "no rule");
         assertEquals(0, users("check", "alice", "receive", "queue://a"), "no rights");
-        assertEquals(ExitCode.FAILED, users("check", "bob", "send", "queue://a"), "no such user");
-        assertEquals(ExitCode.FAILED, users("check", "alice", "send", "queue://a", "--rights", "missing.txt"));
-        assertEquals(ExitCode.USAGE, users("check", "alice", "sent", "queue://a"));
-        assertEquals(ExitCode.USAGE, users("check", "alice", "send", "a"));
+        assertEquals(CliExitCode.FAILED, users("check", "bob", "send", "queue://a"), "no such user");
+        assertEquals(CliExitCode.FAILED, users("check", "alice", "send", "queue://a", "--rights", "missing.txt"));
+        assertEquals(CliExitCode.USAGE, users("check", "alice", "sent", "queue://a"));
+        assertEquals(CliExitCode.USAGE, users("check", "alice", "send", "a"));
     }
 
     @Test
@@ -171,7 +171,7 @@ class UsersSystemTest {
 
             Files.writeString(rights, "allow * receive queue://#\nallow *\n");
             CliRun refused = as("ops", url, "reload");
-            assertEquals(ExitCode.FAILED, refused.exitCode());
+            assertEquals(CliExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains(rights + " line=2"), refused.err()::toString);
             assertEquals(
                     0, as("alice", url, "send", "queue://q", "--count", "1").exitCode());
@@ -179,7 +179,7 @@ class UsersSystemTest {
             Files.writeString(rights, "allow * receive queue://#\n");
             assertEquals(0, as("ops", url, "reload").exitCode());
             assertEquals(
-                    ExitCode.FAILED,
+                    CliExitCode.FAILED,
                     as("alice", url, "send", "queue://q", "--count", "1").exitCode());
 
             Files.writeString(rights, "allow * all queue://#\n");
@@ -208,7 +208,7 @@ class UsersSystemTest {
             assertEquals(0, sent.exitCode(), sent.err()::toString);
             CliRun refused =
                     CliRun.run("two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
-            assertEquals(ExitCode.FAILED, refused.exitCode());
+            assertEquals(CliExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains("EPONA-6001"), refused.err()::toString);
             CliRun received = CliRun.run(
                     "",

@@ -9,12 +9,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.epona.broker.EponaBroker;
-import io.epona.broker.users.Audit;
+import io.epona.broker.users.AuditLog;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
-import io.epona.server.http.HttpRig;
-import io.epona.server.monitor.ClusterRows;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.server.monitor.ClusterReportReader;
 import jakarta.jms.JMSException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class ClusterCommandsTest {
             assertRun(cluster(nodes.uri(), "can-stop 1"), 4, "node 1 cannot stop", "! node 2 is unreachable");
             assertRun(cluster(nodes.uri(), "can-stop 2 --json"), 0, "\"canStop\":true");
             assertRun(cluster(nodes.uri(), "status"), 0, "node 0 leads", "10.0.0.2:7670", "! node 2 is unreachable");
-            MemoryNodes.await(
+            InMemoryNodes.await(
                     () -> cluster(nodes.uri(), "status --json")
                             .out()
                             .equals(nodes.get(0, "/api/cluster").body().lines().toList()),
@@ -88,7 +88,7 @@ class ClusterCommandsTest {
 
             admin.stepDown(1);
 
-            assertEquals(2, ClusterRows.read(admin).orElseThrow().self().term());
+            assertEquals(2, ClusterReportReader.read(admin).orElseThrow().self().term());
             JMSException early = assertThrows(JMSException.class, () -> admin.stepDown(3));
             assertEquals(ErrorCode.ILLEGAL_STATE.label(), early.getErrorCode());
         }
@@ -97,11 +97,11 @@ class ClusterCommandsTest {
     @Test
     void shouldRequirePermissionToStepDownAndAuditIt() throws Exception {
         Path users = directory.resolve("users");
-        HttpRig.addUser(users, "watch", "monitor");
-        HttpRig.addUser(users, "ops", "admin");
+        HttpBrokerFixture.addUser(users, "watch", "monitor");
+        HttpBrokerFixture.addUser(users, "ops", "admin");
         String as =
-                " --password-file " + Files.writeString(directory.resolve("password"), HttpRig.PASSWORD) + " --user ";
-        Logger audit = (Logger) LoggerFactory.getLogger(Audit.LOGGER_NAME);
+                " --password-file " + Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD) + " --user ";
+        Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
         Level level = audit.getLevel();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

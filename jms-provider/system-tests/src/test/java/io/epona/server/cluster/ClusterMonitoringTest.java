@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.users.UsersFile;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliRun;
-import io.epona.server.http.HttpRig;
-import io.epona.server.monitor.BrokerView;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.server.monitor.BrokerStatusSnapshot;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,7 +76,7 @@ class ClusterMonitoringTest {
     }
 
     private static String httpConnection(EponaAdmin admin) throws Exception {
-        return BrokerView.rows(admin, "connections", "").stream()
+        return BrokerStatusSnapshot.rows(admin, "connections", "").stream()
                 .filter(row -> row.get("address").toString().startsWith("vm://"))
                 .map(row -> row.get("connection").toString())
                 .findFirst()
@@ -114,9 +114,9 @@ class ClusterMonitoringTest {
     @Test
     void shouldAuthorizeOnAFollowerAsOnTheLeader() throws Exception {
         Path users = directory.resolve("users");
-        HttpRig.addUser(users, "alice");
-        HttpRig.addUser(users, "watch", "monitor");
-        HttpRig.addUser(users, "ops", "admin");
+        HttpBrokerFixture.addUser(users, "alice");
+        HttpBrokerFixture.addUser(users, "watch", "monitor");
+        HttpBrokerFixture.addUser(users, "ops", "admin");
         try (MonitoredNodes nodes = new MonitoredNodes(directory, users)) {
             for (int node : List.of(0, 1)) {
                 for (String path : PROTECTED) {
@@ -129,18 +129,18 @@ class ClusterMonitoringTest {
                 }
             }
             assertResponse(nodes.ask(1, "GET", "/metrics", "watch:"), 401);
-            MemoryNodes.await(
+            InMemoryNodes.await(
                     () -> nodes.ask(1, "GET", "/metrics", "ops:wrong").statusCode() == 429, "guesses are throttled");
 
             UsersFile.remove(users, "watch");
-            MemoryNodes.await(
+            InMemoryNodes.await(
                     () -> nodes.ask(1, "GET", "/metrics", "watch").statusCode() != 200, "removed user is rejected");
         }
     }
 
     @Test
     void shouldHaveNoClusterOnASingleBroker() throws Exception {
-        try (HttpRig rig = new HttpRig(null)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null)) {
             assertResponse(rig.get("/health/member"), 503, "starting");
             rig.start();
 

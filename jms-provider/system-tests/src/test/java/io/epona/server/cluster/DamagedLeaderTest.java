@@ -24,9 +24,9 @@ class DamagedLeaderTest {
 
     @Test
     void shouldFailOverAndDeliverTheIntactCopy() throws Exception {
-        try (MemoryNodes nodes = new MemoryNodes(
+        try (InMemoryNodes nodes = new InMemoryNodes(
                 directory,
-                new MemoryCluster(new Random(7)),
+                new InMemoryConsensus(new Random(7)),
                 builder -> builder.journal(journal -> journal.segmentLength(1024 * 1024)
                         .writeBufferLength(4096)
                         .hotTailLength(0)))) {
@@ -38,14 +38,14 @@ class DamagedLeaderTest {
                 }
                 // A write buffer is reused by the first send after its records have reached the file.
                 context.createProducer().send(context.createQueue("other"), "marker");
-                MemoryNodes.await(() -> DiskDamage.isWritten(nodes.directory(0), "marker"), "the file is written");
+                InMemoryNodes.await(() -> DiskDamage.isWritten(nodes.directory(0), "marker"), "the file is written");
                 context.createProducer().send(context.createQueue("other"), "-".repeat(10_000));
                 DiskDamage.BODY.apply(nodes.directory(0), "the-victim");
 
                 JMSConsumer consumer = context.createConsumer(context.createQueue("q"));
                 CompletableFuture<Message> received = new CompletableFuture<>();
                 consumer.setMessageListener(received::complete);
-                MemoryNodes.await(() -> nodes.node(0).failure().isPresent(), "the damaged node stops");
+                InMemoryNodes.await(() -> nodes.node(0).failure().isPresent(), "the damaged node stops");
                 nodes.elect(1);
 
                 assertTrue(nodes.node(0).failure().orElseThrow().getMessage().contains("damaged on this node's disk"));

@@ -30,13 +30,13 @@ class FormatGuardTest {
     @TempDir
     private Path directory;
 
-    private final MemoryCluster cluster = new MemoryCluster(new Random(7));
-    private MemoryNodes nodes;
+    private final InMemoryConsensus cluster = new InMemoryConsensus(new Random(7));
+    private InMemoryNodes nodes;
 
     @BeforeEach
     void startNodes() throws IOException {
         cluster.advertise(EffectsFormat.BASELINE);
-        nodes = new MemoryNodes(
+        nodes = new InMemoryNodes(
                 directory, cluster, builder -> builder.journal(journal -> journal.segmentLength(SEGMENT_LENGTH)));
         nodes.elect(0);
     }
@@ -53,7 +53,7 @@ class FormatGuardTest {
 
         assertEquals(EffectsFormat.BASELINE, leadersVersion());
         nodes.awaitSame();
-        for (int node = 0; node < MemoryNodes.COUNT; node++) {
+        for (int node = 0; node < InMemoryNodes.COUNT; node++) {
             assertEquals(EffectsFormat.BASELINE, cluster.activeEffectsVersion(node));
         }
     }
@@ -85,8 +85,8 @@ class FormatGuardTest {
     }
 
     private void awaitActivated() {
-        MemoryNodes.await(
-                () -> IntStream.range(0, MemoryNodes.COUNT)
+        InMemoryNodes.await(
+                () -> IntStream.range(0, InMemoryNodes.COUNT)
                         .allMatch(node -> cluster.activeEffectsVersion(node) == EffectsFormat.SUPPORTED),
                 "all nodes have activated the version");
     }
@@ -95,11 +95,11 @@ class FormatGuardTest {
     private void passUntilCompacted() {
         try (JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("passing"));
-            MemoryNodes.await(
+            InMemoryNodes.await(
                     () -> {
                         context.createProducer().send(context.createQueue("passing"), new byte[SEGMENT_LENGTH / 4]);
                         assertNotNull(consumer.receive(30_000));
-                        return IntStream.range(0, MemoryNodes.COUNT)
+                        return IntStream.range(0, InMemoryNodes.COUNT)
                                 .noneMatch(
                                         node -> Files.exists(nodes.journal(node).resolve("0000000000000000.epj")));
                     },

@@ -3,11 +3,11 @@ package io.epona.server.cluster;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.Configuration;
-import io.epona.server.config.ConfiguredBroker;
-import io.epona.server.console.Console;
-import io.epona.server.http.HttpPort;
-import io.epona.server.http.HttpRig;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.BrokerConfigurer;
+import io.epona.server.console.ConsoleRoutes;
+import io.epona.server.http.ManagementHttpServer;
+import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
@@ -25,30 +25,30 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** Three nodes of a {@link MemoryCluster}, each with its HTTP port. Node 0 leads at first. For one thread. */
+/** Three nodes of a {@link InMemoryConsensus}, each with its HTTP port. Node 0 leads at first. For one thread. */
 public final class MonitoredNodes implements AutoCloseable {
     private static final int SEGMENT_LENGTH = 1 << 20;
 
-    private final MemoryCluster cluster = new MemoryCluster(new Random(0));
+    private final InMemoryConsensus cluster = new InMemoryConsensus(new Random(0));
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<BrokerNode> nodes = new ArrayList<>();
-    private final List<HttpPort> httpPorts = new ArrayList<>();
+    private final List<ManagementHttpServer> httpPorts = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
 
     /** @param users the users file, null for none */
     public MonitoredNodes(Path directory, Path users) throws Exception {
-        for (int node = 0; node < MemoryNodes.COUNT; node++) {
-            Configuration configuration = Configuration.defaults()
+        for (int node = 0; node < InMemoryNodes.COUNT; node++) {
+            ServerConfiguration configuration = ServerConfiguration.defaults()
                     .override(ConfigKey.PORT, 0)
                     .override(ConfigKey.SEGMENT_LENGTH, SEGMENT_LENGTH)
                     .override(ConfigKey.DATA, directory.resolve("node" + node));
             if (users != null) {
                 configuration.override(ConfigKey.USERS, users);
             }
-            HttpPort http = HttpPort.open(configuration, Console.routes());
+            ManagementHttpServer http = ManagementHttpServer.open(configuration, ConsoleRoutes.routes());
             httpPorts.add(http);
             ports.add(Ports.next());
-            BrokerBuilder settings = ConfiguredBroker.builder(configuration)
+            BrokerBuilder settings = BrokerConfigurer.builder(configuration)
                     .port(ports.get(node))
                     .vmName(http.vmName());
             nodes.add(BrokerNode.start(settings, cluster.node(node), http::onStarted));
@@ -57,7 +57,7 @@ public final class MonitoredNodes implements AutoCloseable {
         elect(0);
     }
 
-    MemoryCluster cluster() {
+    InMemoryConsensus cluster() {
         return cluster;
     }
 
@@ -68,9 +68,9 @@ public final class MonitoredNodes implements AutoCloseable {
     }
 
     void awaitLeader(int leader) {
-        for (int node = 0; node < MemoryNodes.COUNT; node++) {
+        for (int node = 0; node < InMemoryNodes.COUNT; node++) {
             int asked = node;
-            MemoryNodes.await(
+            InMemoryNodes.await(
                     () -> (get(asked, "/health/ready").statusCode() == 200) == (asked == leader),
                     "only the leader is ready: leader=" + leader);
         }
@@ -99,14 +99,14 @@ public final class MonitoredNodes implements AutoCloseable {
         return ask(node, "GET", path, null);
     }
 
-    /** @param user null for none; with {@link HttpRig#PASSWORD} unless it is {@code name:password} */
+    /** @param user null for none; with {@link HttpBrokerFixture#PASSWORD} unless it is {@code name:password} */
     public HttpResponse<String> ask(int node, String method, String path, String user) {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create(url(node)).resolve(path))
                 .timeout(Duration.ofSeconds(60))
                 .method(method, BodyPublishers.noBody());
         if (user != null) {
-            String credentials = user.contains(":") ? user : user + ":" + HttpRig.PASSWORD;
+            String credentials = user.contains(":") ? user : user + ":" + HttpBrokerFixture.PASSWORD;
             request.header(
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
@@ -120,7 +120,7 @@ public final class MonitoredNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        httpPorts.forEach(HttpPort::close);
+        httpPorts.forEach(ManagementHttpServer::close);
         nodes.forEach(BrokerNode::close);
     }
 }

@@ -38,7 +38,7 @@ class NodeUsersTest {
     @Test
     void shouldApplyUserChangesMadeAsFollowerImmediatelyOnFailover() throws Exception {
         add("alice");
-        MemoryCluster cluster = new MemoryCluster(new Random(1));
+        InMemoryConsensus cluster = new InMemoryConsensus(new Random(1));
         CompletableFuture<EponaBroker> serving = new CompletableFuture<>();
         try (BrokerNode node = BrokerNode.start(
                 EponaBroker.builder()

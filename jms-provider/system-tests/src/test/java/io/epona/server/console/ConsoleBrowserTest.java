@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cluster.MonitoredNodes;
-import io.epona.server.http.HttpRig;
-import io.epona.server.http.Route;
-import io.epona.server.monitor.BrokerView;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.server.http.HttpRoute;
+import io.epona.server.monitor.BrokerStatusSnapshot;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Queue;
@@ -37,13 +37,13 @@ class ConsoleBrowserTest {
     @TempDir
     private static Path profile;
 
-    private static Browser browser;
+    private static HeadlessBrowser browser;
 
     @BeforeAll
     static void startBrowser() throws Exception {
-        Optional<Path> program = Browser.program();
+        Optional<Path> program = HeadlessBrowser.program();
         assumeTrue(program.isPresent(), "no Chromium on the PATH");
-        browser = Browser.start(program.get(), profile);
+        browser = HeadlessBrowser.start(program.get(), profile);
     }
 
     @AfterAll
@@ -74,7 +74,7 @@ class ConsoleBrowserTest {
     }
 
     /** The status of a broker degraded by a slow consumer, a full dead-letter queue and a lost transaction manager. */
-    private static BrokerView trouble(BrokerView well) {
+    private static BrokerStatusSnapshot trouble(BrokerStatusSnapshot well) {
         Map<String, Object> status = new LinkedHashMap<>(well.status());
         status.put("preparedBranches", 1L);
         status.put("oldestPreparedMs", TimeUnit.HOURS.toMillis(2));
@@ -82,16 +82,16 @@ class ConsoleBrowserTest {
         letters.putAll(Map.of("destination", "queue://DLQ.orders", "messages", 48_211L, "deadLetterQueue", true));
         Map<String, Object> slow =
                 Map.of("destination", "queue://orders", "address", "10.0.0.7:40112", "unacknowledged", 1_000L);
-        return new BrokerView(status, List.of(letters), List.of(slow), Optional.empty());
+        return new BrokerStatusSnapshot(status, List.of(letters), List.of(slow), Optional.empty());
     }
 
     @Test
     void shouldShowProblemsOnTheFirstScreen() throws Exception {
-        Route troubled = new Route("GET", "/api/overview", request -> {
-            BrokerView view = BrokerView.of(request.login().admin());
-            return BrokerPages.overview(trouble(view));
+        HttpRoute troubled = new HttpRoute("GET", "/api/overview", request -> {
+            BrokerStatusSnapshot view = BrokerStatusSnapshot.of(request.login().admin());
+            return BrokerApi.overview(trouble(view));
         });
-        try (HttpRig rig = new HttpRig(null, troubled).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, troubled).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             admin.createQueue("orders");
             browser.look(WIDE, false);
@@ -133,7 +133,7 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldNavigateManyQueuesByKeyboard() throws Exception {
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             for (int i = 100; i < 220; i++) {
                 admin.createQueue("shop." + i);
@@ -161,7 +161,7 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldCreateASchedule() throws Exception {
-        try (HttpRig rig = new HttpRig(null).start()) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/schedules");
             browser.awaitText("none");
@@ -184,7 +184,7 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldCreateASubscriptionThatStartsInHistory(@TempDir Path directory) throws Exception {
-        try (HttpRig rig = new HttpRig(null).onDisk(directory.resolve("data")).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).onDisk(directory.resolve("data")).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));
             browser.look(WIDE, false);
@@ -203,7 +203,7 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldRequeueADeadLetterOnlyAfterConfirmation() throws Exception {
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());
                 JMSContext context =
                         new EponaConnectionFactory(rig.broker().uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
@@ -241,7 +241,7 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldPauseAQueueWithAReasonThatIsShown() throws Exception {
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             admin.setQueueProperties("orders", true, Map.of("maxMessages", "1000", "atLimit", "refuse"));
             browser.look(WIDE, false);
@@ -262,7 +262,7 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldFitAPhoneOnEveryPage() throws Exception {
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             context.setClientID("billing-" + "x".repeat(60));
             context.createConsumer(context.createQueue("a.very.long.name." + "of.a.queue.".repeat(12)));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
-import io.epona.server.http.HttpRig;
+import io.epona.server.http.HttpBrokerFixture;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.Queue;
@@ -26,10 +26,10 @@ class LargeListingsTest {
     @TempDir
     private Path directory;
 
-    private static List<?> column(HttpRig rig, String path, String name) throws Exception {
+    private static List<?> column(HttpBrokerFixture rig, String path, String name) throws Exception {
         HttpResponse<String> response = rig.get(path);
         assertEquals(200, response.statusCode(), path);
-        return ((List<?>) ((Map<?, ?>) Schema.parse(response.body())).get("rows"))
+        return ((List<?>) ((Map<?, ?>) JsonSchemaCheck.parse(response.body())).get("rows"))
                 .stream().map(row -> ((Map<?, ?>) row).get(name)).toList();
     }
 
@@ -38,7 +38,7 @@ class LargeListingsTest {
         String full = "x".repeat(CELL_LIMIT);
         String shorter = full.substring(1);
         List<String> bodies = List.of(shorter, full, full + "x", shorter + "\ud83d\ude00", "\u20ac".repeat(70_000));
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             for (int i = 0; i < bodies.size(); i++) {
                 admin.createSchedule(
@@ -54,7 +54,7 @@ class LargeListingsTest {
     @Test
     void shouldListEveryMessageWithLongHeadersOnce() throws Exception {
         int count = 20;
-        try (HttpRig rig = new HttpRig(null).onDisk(directory).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).onDisk(directory).start();
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             JMSProducer producer = context.createProducer()
                     .setDeliveryDelay(3_600_000)
@@ -78,7 +78,7 @@ class LargeListingsTest {
         bytes[9_999] = 1;
         List<String> bodies = List.of(
                 "a\"\ud83d\ude00\n\u0085\ud83d", Base64.getEncoder().encodeToString(bytes), "{\"a\":\"\\\"\\u000a\"}");
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             Queue queue = context.createQueue("q");
             context.createProducer()

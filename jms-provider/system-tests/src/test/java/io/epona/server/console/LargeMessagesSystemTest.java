@@ -7,7 +7,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.Protocol;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
-import io.epona.server.http.HttpRig;
+import io.epona.server.http.HttpBrokerFixture;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,11 +47,11 @@ class LargeMessagesSystemTest {
             try {
                 for (int i = 0; i < CLIENTS; i++) {
                     String queue = i % 2 == 0 ? "text" : "map";
-                    slow.add(HttpRig.send(url, "GET /" + WHOLE + queue + " HTTP/1.1\r\n\r\n"));
+                    slow.add(HttpBrokerFixture.send(url, "GET /" + WHOLE + queue + " HTTP/1.1\r\n\r\n"));
                 }
                 List<Integer> statuses = new ArrayList<>();
                 for (Socket socket : slow) {
-                    statuses.add(HttpRig.status(socket));
+                    statuses.add(HttpBrokerFixture.status(socket));
                 }
                 assertTrue(statuses.contains(200) && statuses.contains(503), statuses::toString);
                 assertEquals(CLIENTS, Collections.frequency(statuses, 200) + Collections.frequency(statuses, 503));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.http.HttpRig;
-import io.epona.server.http.Route;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.server.http.HttpRoute;
 import jakarta.jms.JMSContext;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -20,33 +20,33 @@ import org.junit.jupiter.api.Test;
 class StrictParametersTest {
     private static final String PURGE = "/api/messages/purge?queue=orders";
 
-    private static List<Route> changingRoutes() {
-        return Console.routes().stream()
+    private static List<HttpRoute> changingRoutes() {
+        return ConsoleRoutes.routes().stream()
                 .filter(route -> !route.method().equals("GET"))
                 .toList();
     }
 
-    private static void assertRejected(HttpRig rig, String method, String target, String problem) throws Exception {
+    private static void assertRejected(HttpBrokerFixture rig, String method, String target, String problem) throws Exception {
         HttpResponse<String> response = rig.ask(method, target, null);
         assertEquals(400, response.statusCode(), target);
         assertTrue(response.body().contains(problem), target + " " + response.body());
     }
 
-    private static int post(HttpRig rig, String target, String body) throws Exception {
+    private static int post(HttpBrokerFixture rig, String target, String body) throws Exception {
         String request = "POST " + target + " HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
-        try (Socket socket = HttpRig.send(rig.url(), request)) {
-            return HttpRig.status(socket);
+        try (Socket socket = HttpBrokerFixture.send(rig.url(), request)) {
+            return HttpBrokerFixture.status(socket);
         }
     }
 
     @Test
     void shouldRejectUnknownEmptyAndRepeatedParametersOnEveryChangingRoute() throws Exception {
-        Route undeclared = new Route("PUT", "/future", request -> {
+        HttpRoute undeclared = new HttpRoute("PUT", "/future", request -> {
             throw new AssertionError("page ran");
         });
-        try (HttpRig rig = new HttpRig(null, undeclared).start()) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, undeclared).start()) {
             assertRejected(rig, "PUT", "/future?any=1", "unknown parameter: name=any");
-            for (Route route : changingRoutes()) {
+            for (HttpRoute route : changingRoutes()) {
                 assertRejected(rig, "POST", route.path() + "?selecter=x", "unknown parameter: name=selecter");
                 for (String name : route.parameters()) {
                     String target = route.path() + "?" + name;
@@ -61,7 +61,7 @@ class StrictParametersTest {
 
     @Test
     void shouldLeaveAQueueAloneUnlessEveryConditionIsUnderstood() throws Exception {
-        try (HttpRig rig = new HttpRig(null).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             context.createProducer().send(context.createQueue("orders"), "saddle");
@@ -84,8 +84,8 @@ class StrictParametersTest {
 
     @Test
     void shouldAcceptExactlyTheDescribedParameters() throws Exception {
-        Map<?, ?> paths = (Map<?, ?>) ConsoleTest.description().get("paths");
-        for (Route route : changingRoutes()) {
+        Map<?, ?> paths = (Map<?, ?>) ConsoleRoutesTest.description().get("paths");
+        for (HttpRoute route : changingRoutes()) {
             Map<?, ?> operation = (Map<?, ?>) ((Map<?, ?>) paths.get(route.path())).get("post");
             List<?> described = operation.get("parameters") instanceof List<?> list ? list : List.of();
 

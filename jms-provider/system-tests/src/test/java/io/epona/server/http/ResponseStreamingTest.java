@@ -31,8 +31,8 @@ class ResponseStreamingTest {
 
     private final List<Socket> sockets = new ArrayList<>();
     private final CountDownLatch endlessStopped = new CountDownLatch(1);
-    private final Route[] routes = {
-        new Route("GET", "/digits", request -> {
+    private final HttpRoute[] routes = {
+        new HttpRoute("GET", "/digits", request -> {
             int size = request.number("size", 0, 2 * MIB);
             boolean isFailing = !request.all("fail").isEmpty();
             return text(out -> {
@@ -44,11 +44,11 @@ class ResponseStreamingTest {
                 }
             });
         }),
-        new Route("GET", "/endless", request -> text(this::writeEndlessly)),
-        new Route("GET", "/error", request -> {
+        new HttpRoute("GET", "/endless", request -> text(this::writeEndlessly)),
+        new HttpRoute("GET", "/error", request -> {
             throw new NoClassDefFoundError("planted");
         }),
-        new Route("GET", "/unprintable", request -> {
+        new HttpRoute("GET", "/unprintable", request -> {
             throw new UnprintableException();
         })
     };
@@ -63,8 +63,8 @@ class ResponseStreamingTest {
         }
     }
 
-    private static Answer text(Answer.Body body) {
-        return new Answer(200, "text/plain", body, Map.of());
+    private static HandlerResponse text(HandlerResponse.Body body) {
+        return new HandlerResponse(200, "text/plain", body, Map.of());
     }
 
     private static String digits(int size) {
@@ -81,8 +81,8 @@ class ResponseStreamingTest {
         }
     }
 
-    private Socket open(HttpRig rig, String request) throws IOException {
-        Socket socket = HttpRig.send(rig.url(), request);
+    private Socket open(HttpBrokerFixture rig, String request) throws IOException {
+        Socket socket = HttpBrokerFixture.send(rig.url(), request);
         sockets.add(socket);
         return socket;
     }
@@ -96,7 +96,7 @@ class ResponseStreamingTest {
 
     @Test
     void shouldSendContentLengthUpToTheBufferLimitAndChunksBeyond() throws Exception {
-        try (HttpRig rig = new HttpRig(null, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes)) {
             for (int size : List.of(0, MIB - 1, MIB, MIB + 1, 2 * MIB)) {
                 HttpResponse<String> get = rig.get("/digits?size=" + size);
                 HttpResponse<String> head = rig.ask("HEAD", "/digits?size=" + size, null);
@@ -112,7 +112,7 @@ class ResponseStreamingTest {
 
     @Test
     void shouldServePipelinedRequestsBehindAStreamedResponse() throws Exception {
-        try (HttpRig rig = new HttpRig(null, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes)) {
             String all = rig.raw("HEAD /endless HTTP/1.1\r\n\r\nGET /digits?size=1100000 HTTP/1.1\r\n\r\n"
                     + "GET /health/live HTTP/1.1\r\n\r\n");
 
@@ -126,7 +126,7 @@ class ResponseStreamingTest {
 
     @Test
     void shouldEndALargeHttp10ResponseByClosingTheSocket() throws Exception {
-        try (HttpRig rig = new HttpRig(null, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes)) {
             String response = rig.raw("GET /digits?size=1100000 HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
 
             assertTrue(response.contains("connection: close\r\n"));
@@ -137,7 +137,7 @@ class ResponseStreamingTest {
     @Test
     @ExpectsBackgroundFailure("planted")
     void shouldRespondWith500IfAHandlerThrowsAnErrorBeforeTheResponseIsCommitted() throws Exception {
-        try (HttpRig rig = new HttpRig(null, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes)) {
             for (String path : List.of("/error", "/digits?fail&size=" + MIB)) {
                 HttpResponse<String> response = rig.get(path);
 
@@ -150,7 +150,7 @@ class ResponseStreamingTest {
     @Test
     @ExpectsBackgroundFailure("planted")
     void shouldCloseTheSocketIfTheErrorResponseFails() throws Exception {
-        try (HttpRig rig = new HttpRig(null, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes)) {
             assertEquals(
                     -1,
                     open(rig, "GET /unprintable HTTP/1.1\r\n\r\n")
@@ -163,7 +163,7 @@ class ResponseStreamingTest {
     @ExpectsBackgroundFailure("planted")
     void shouldMakeAFailureAfterTheCommitVisibleToTheClient() throws Exception {
         String path = "/digits?fail&size=1100000";
-        try (HttpRig rig = new HttpRig(null, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes)) {
             for (int i = 0; i <= STREAM_LIMIT; i++) {
                 String truncated = rig.raw("GET " + path + " HTTP/1.1\r\n\r\n");
                 assertTrue(truncated.startsWith("HTTP/1.1 200 "), "each failure releases its permit");
@@ -176,15 +176,15 @@ class ResponseStreamingTest {
 
     @Test
     void shouldAnswerOthersWhileSomeAreSlow() throws Exception {
-        try (HttpRig rig = new HttpRig(null, routes).start()) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes).start()) {
             List<Integer> buffered = new ArrayList<>();
             List<Integer> streamed = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 open(rig, "GET /health/live HTTP/1.1\r\nHost: local");
-                streamed.add(HttpRig.status(open(rig, "GET /endless HTTP/1.1\r\n\r\n")));
+                streamed.add(HttpBrokerFixture.status(open(rig, "GET /endless HTTP/1.1\r\n\r\n")));
             }
             for (int i = 0; i < 10; i++) {
-                buffered.add(HttpRig.status(open(rig, "GET /digits?size=" + MIB + " HTTP/1.1\r\n\r\n")));
+                buffered.add(HttpBrokerFixture.status(open(rig, "GET /digits?size=" + MIB + " HTTP/1.1\r\n\r\n")));
             }
 
             assertEquals(STREAM_LIMIT, Collections.frequency(streamed, 200));
@@ -199,9 +199,9 @@ class ResponseStreamingTest {
 
     @Test
     void shouldStopTheHandlerWhenItsClientDisconnects() throws Exception {
-        try (HttpRig rig = new HttpRig(null, TimeUnit.HOURS.toMillis(1), routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, TimeUnit.HOURS.toMillis(1), routes)) {
             try (Socket socket = open(rig, "GET /endless HTTP/1.1\r\n\r\n")) {
-                assertEquals(200, HttpRig.status(socket));
+                assertEquals(200, HttpBrokerFixture.status(socket));
             }
 
             assertTrue(endlessStopped.await(30, TimeUnit.SECONDS));
@@ -210,7 +210,7 @@ class ResponseStreamingTest {
 
     @Test
     void shouldDisconnectClientsThatStopSendingOrReading() throws Exception {
-        try (HttpRig rig = new HttpRig(null, 1000, routes)) {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null, 1000, routes)) {
             Socket reader = open(rig, "GET /endless HTTP/1.1\r\n\r\n");
             Socket sender = open(rig, "GET /health/live HTTP/1.1\r\nHost: local");
 

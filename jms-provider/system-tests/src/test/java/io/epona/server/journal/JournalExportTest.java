@@ -62,7 +62,7 @@ class JournalExportTest {
         StringWriter err = new StringWriter();
 
         boolean isComplete =
-                new JournalExport(exported.journal(), new ExportSelection(), out, new PrintWriter(err)).run();
+                new JournalExport(exported.journal(), new ExportFilterOptions(), out, new PrintWriter(err)).run();
 
         assertTrue(isComplete, err::toString);
         List<String> bodies = BODY.matcher(lines.toString())

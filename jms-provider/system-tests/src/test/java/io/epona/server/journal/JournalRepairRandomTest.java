@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.cli.JournalFiles;
 import io.epona.server.cli.JsonCheck;
-import io.epona.server.text.Json;
+import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
@@ -68,7 +68,7 @@ class JournalRepairRandomTest {
         assertEquals(before, original.listing());
         assertEquals(List.of(copy.resolve("journal")), list(copy));
         assertTrue(new RepairReport(repair, copy).lines().size() > 0);
-        JsonCheck.assertObjects(1, List.of(Json.of(new RepairReport(repair, copy).fields())));
+        JsonCheck.assertObjects(1, List.of(JsonWriter.of(new RepairReport(repair, copy).fields())));
         assertTrue(repair.copiedCount() > 0);
         assertTrue(repair.verification().content().liveCount() > 0);
     }

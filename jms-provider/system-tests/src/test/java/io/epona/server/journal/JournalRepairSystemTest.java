@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.server.cli.CliRun;
 import io.epona.server.cli.JournalFiles;
 import io.epona.server.cli.JsonCheck;
-import io.epona.server.shell.ExitCode;
+import io.epona.server.shell.CliExitCode;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class JournalRepairSystemTest {
 
         CliRun repair = repair();
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "isIntact=false type=MessageAdded messages=N queues=orders messageId=ID:");
         assertSays(repair, "consequence=\"message is lost\"");
         assertSays(repair, "REPAIRED: ");
@@ -81,7 +81,7 @@ class JournalRepairSystemTest {
 
         CliRun repair = repair("--json");
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         JsonCheck.assertObjects(1, repair.out());
         assertSays(repair, "\"returningMessages\":1,");
         assertSays(repair, "\"returning\":[N]");
@@ -95,7 +95,7 @@ class JournalRepairSystemTest {
 
         CliRun repair = repair();
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "isIntact=true type=MessageAdded messages=N queues=bills");
         assertSays(repair, " lostMessages=2 ");
         assertEquals(List.of("second order", "third order"), copy.receiveAll("orders"));
@@ -110,7 +110,7 @@ class JournalRepairSystemTest {
 
         CliRun repair = repair();
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "note: queue name was restored from its messages: number=1 name=orders");
         assertEquals(List.of("second order", "third order"), copy.receiveAll("orders"));
     }
@@ -129,7 +129,7 @@ class JournalRepairSystemTest {
         CliRun repair = repair();
         CliRun export = CliRun.run("", "journal", "export", original.directory().toString());
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000040000.epj offset=0 ");
         assertSays(repair, "damaged: file=0000000000020000.epj ");
         assertSays(repair, "reason=\"segment is missing\"");
@@ -144,7 +144,7 @@ class JournalRepairSystemTest {
         List<String> bodies = copy.receiveAll("orders");
         assertEquals("last", bodies.get(bodies.size() - 1));
         assertTrue(bodies.size() > 220 && bodies.size() < 260, () -> "messages=" + bodies.size());
-        assertEquals(ExitCode.FAILED, export.exitCode());
+        assertEquals(CliExitCode.FAILED, export.exitCode());
         assertEquals(bodies.size() + 1, export.out().size());
     }
 
@@ -158,8 +158,8 @@ class JournalRepairSystemTest {
         CliRun verify = CliRun.run("", "journal", "verify", original.directory().toString());
         CliRun repair = repair();
 
-        assertEquals(ExitCode.OK, verify.exitCode(), () -> text(verify));
-        assertEquals(ExitCode.OK, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify));
+        assertEquals(CliExitCode.OK, repair.exitCode(), () -> text(repair));
         assertEquals(101, original.receiveAll("orders").size());
     }
 
@@ -172,7 +172,7 @@ class JournalRepairSystemTest {
 
         CliRun repair = repair();
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000000000.epj offset=0 ");
         assertEquals(List.of("second order", "third order"), copy.receiveAll("orders"));
     }
@@ -186,7 +186,7 @@ class JournalRepairSystemTest {
 
         CliRun repair = repair();
 
-        assertEquals(ExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
+        assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "note: segment file is truncated, and its last records are lost: file=");
         assertEquals(List.of("first order", "second order"), copy.receiveAll("orders"));
     }
@@ -200,11 +200,11 @@ class JournalRepairSystemTest {
         copy = new JournalFiles(original.directory().resolve("copy"));
         CliRun within = repair();
 
-        assertEquals(ExitCode.OK, sound.exitCode(), () -> text(sound));
+        assertEquals(CliExitCode.OK, sound.exitCode(), () -> text(sound));
         assertSays(sound, "COPIED: ");
-        assertEquals(ExitCode.FAILED, again.exitCode());
+        assertEquals(CliExitCode.FAILED, again.exitCode());
         assertSays(again, "epona: target directory is not empty: copy=");
-        assertEquals(ExitCode.FAILED, within.exitCode());
+        assertEquals(CliExitCode.FAILED, within.exitCode());
         assertSays(within, "epona: target directory must not be inside the original: copy=");
         assertFalse(Files.exists(copy.directory()));
     }

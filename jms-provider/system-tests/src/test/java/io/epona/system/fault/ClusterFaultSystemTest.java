@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epona.cluster.AeronAgreement;
 import io.epona.system.fault.Fault.Needs;
 import io.epona.system.jvm.QuickJvm;
-import io.epona.testing.LogWatch;
+import io.epona.testing.LogFailureDetector;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,9 +42,9 @@ class ClusterFaultSystemTest {
         String leftOut = available == Needs.PROCESSES
                 ? "network faults and full disks, which need root: " + noNamespaces
                 : "network faults, which need nftables: " + noFirewall;
-        WallClock.print("logs and data are in " + directory);
+        TimestampedOutput.print("logs and data are in " + directory);
         if (available != Needs.NFTABLES) {
-            WallClock.print("left out: " + leftOut);
+            TimestampedOutput.print("left out: " + leftOut);
         }
 
         List<String> failures = new ArrayList<>();
@@ -52,13 +52,13 @@ class ClusterFaultSystemTest {
 
         assertEquals(0, exitCode, () -> String.join("\n", failures) + "\nlogs and data are kept in " + directory);
         if (!FaultSettings.KEEPS_LOGS) {
-            Commands.deleteTree(directory);
+            SystemCommands.deleteTree(directory);
         }
         assumeTrue(available == Needs.NFTABLES, () -> "passed without " + leftOut);
     }
 
     private static String obstacle(String script, Path directory) throws InterruptedException {
-        return Commands.obstacle("unshare", "--net", "--mount", "sh", "-c", script, directory.toString());
+        return SystemCommands.obstacle("unshare", "--net", "--mount", "sh", "-c", script, directory.toString());
     }
 
     private static List<String> command(Path directory, Needs available) {
@@ -90,7 +90,7 @@ class ClusterFaultSystemTest {
                     System.out.println(line);
                 }
                 file.println(line);
-                LogWatch.check(line);
+                LogFailureDetector.check(line);
                 if (line.contains("FAILED")) {
                     failures.add(line);
                 }
@@ -106,7 +106,7 @@ class ClusterFaultSystemTest {
     private static String readLine(BufferedReader output, Process process) throws IOException {
         CompletableFuture<Void> line = new CompletableFuture<>();
         line.orTimeout(MAX_SILENCE_MINUTES, TimeUnit.MINUTES).exceptionally(timeout -> {
-            WallClock.print("run hangs and is killed");
+            TimestampedOutput.print("run hangs and is killed");
             kill(process);
             return null;
         });

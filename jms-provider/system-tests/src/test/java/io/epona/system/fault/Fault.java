@@ -17,7 +17,7 @@ record Fault(String name, Needs needs, Action action) {
 
     @FunctionalInterface
     interface Action {
-        void inject(Rig rig) throws Exception;
+        void inject(FaultTestCluster rig) throws Exception;
     }
 
     /** Whether a word of {@code epona.kinds} selects it. */

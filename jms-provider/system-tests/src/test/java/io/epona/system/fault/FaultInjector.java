@@ -17,7 +17,7 @@ final class FaultInjector implements ModelBroker {
 
     private static final int CRASH_ONE_IN = 3;
 
-    private final Rig rig;
+    private final FaultTestCluster rig;
     private final FaultTable table;
     private final Deque<Fault> plan;
     private final Random seeds;
@@ -25,7 +25,7 @@ final class FaultInjector implements ModelBroker {
     private int leaderCount;
     private boolean hadUnplannedFailover;
 
-    FaultInjector(Rig rig, List<Fault> plan, Random seeds, FaultTable table) {
+    FaultInjector(FaultTestCluster rig, List<Fault> plan, Random seeds, FaultTable table) {
         this.rig = rig;
         this.plan = new ArrayDeque<>(plan);
         this.seeds = seeds;
@@ -56,7 +56,7 @@ final class FaultInjector implements ModelBroker {
     private void noteUnplannedFailover() {
         int current = rig.cluster.countLogged(READY);
         if (current != leaderCount) {
-            WallClock.print("failover without a fault");
+            TimestampedOutput.print("failover without a fault");
             hadUnplannedFailover = true;
             leaderCount = current;
             rig.cluster.awaitRejoin();
@@ -81,14 +81,14 @@ final class FaultInjector implements ModelBroker {
 
     private void inject(Fault fault) {
         String title = "fault " + ++count + " " + fault.name();
-        WallClock.print(title + ": leader=" + rig.leader().number);
+        TimestampedOutput.print(title + ": leader=" + rig.leader().number);
         rig.random.setSeed(seeds.nextLong());
         rig.takeLongestPauseMs();
         try {
             long startNs = System.nanoTime();
             fault.action().inject(rig);
             long liftedNs = rig.cluster.nodes.stream()
-                    .mapToLong(Node::lastActionNs)
+                    .mapToLong(ClusterNodeProcess::lastActionNs)
                     .max()
                     .orElseThrow();
             rig.cluster.awaitRejoin();
@@ -98,10 +98,10 @@ final class FaultInjector implements ModelBroker {
             rig.cluster.checkLogs();
             long pauseMs = rig.takeLongestPauseMs();
             table.add(fault, pauseMs, rejoinMs);
-            WallClock.print(title + " passed: durationMs=" + TimeUnit.NANOSECONDS.toMillis(liftedNs - startNs)
+            TimestampedOutput.print(title + " passed: durationMs=" + TimeUnit.NANOSECONDS.toMillis(liftedNs - startNs)
                     + " pauseMs=" + pauseMs + " rejoinMs=" + rejoinMs);
         } catch (Exception | AssertionError e) {
-            WallClock.print(title + " FAILED: " + e);
+            TimestampedOutput.print(title + " FAILED: " + e);
             throw new AssertionError(title + " failed: " + e, e);
         }
         leaderCount = rig.cluster.countLogged(READY);
@@ -110,6 +110,6 @@ final class FaultInjector implements ModelBroker {
     /** The cluster outlives the model's run. */
     @Override
     public void close() {
-        WallClock.print("model has ended");
+        TimestampedOutput.print("model has ended");
     }
 }

@@ -18,9 +18,9 @@ final class FaultRun {
     public static void main(String... arguments) throws Exception {
         Needs available = Needs.valueOf(arguments[1]);
         if (available != Needs.PROCESSES) {
-            Commands.run("ip", "link", "set", "lo", "up");
+            SystemCommands.run("ip", "link", "set", "lo", "up");
             // The nodes' shared memory ends with the namespace, however this process ends.
-            Commands.run("mount", "-t", "tmpfs", "epona", "/dev/shm");
+            SystemCommands.run("mount", "-t", "tmpfs", "epona", "/dev/shm");
         }
         FaultSettings settings = FaultSettings.ofSystem();
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(settings.minutes());
@@ -29,19 +29,19 @@ final class FaultRun {
         long seed = settings.seed();
         try {
             do {
-                seed = ModelRun.nextSeed(seed);
+                seed = FaultModelRun.nextSeed(seed);
                 Path directory = Files.createDirectory(Path.of(arguments[0], "seed-" + seed));
-                WallClock.print("round starts: " + settings.replay(seed));
-                new Round(settings, seed, directory, available).run(table, hasTime);
+                TimestampedOutput.print("round starts: " + settings.replay(seed));
+                new FaultRound(settings, seed, directory, available).run(table, hasTime);
                 if (!FaultSettings.KEEPS_LOGS) {
-                    Commands.deleteTree(directory);
+                    SystemCommands.deleteTree(directory);
                 }
                 seed++;
             } while (settings.minutes() > 0 && hasTime.getAsBoolean());
         } catch (Exception | AssertionError e) {
             LOGGER.error("round FAILED", e);
             table.print();
-            WallClock.print("round FAILED, rerun with " + settings.replay(seed));
+            TimestampedOutput.print("round FAILED, rerun with " + settings.replay(seed));
             // The clients of that round are still running.
             System.exit(1);
         }

@@ -6,7 +6,7 @@ import java.util.Random;
 /**
  * What a run does, from system properties that CONTRIBUTING.md lists.
  *
- * @param seed from which the rounds take theirs, see {@link ModelRun#nextSeed}
+ * @param seed from which the rounds take theirs, see {@link FaultModelRun#nextSeed}
  * @param minutes for which new rounds are started; 0: one round
  * @param kinds names of faults, or their first words; empty: the short selection
  * @param faultCount in a round; 0: each of the kinds once

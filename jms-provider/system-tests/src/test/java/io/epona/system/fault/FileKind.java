@@ -32,7 +32,7 @@ enum FileKind {
     }
 
     /** A node's files of this kind, the oldest first. */
-    List<Path> files(Node node) {
+    List<Path> files(ClusterNodeProcess node) {
         return finder.apply(node.data);
     }
 

@@ -10,13 +10,13 @@ import java.util.List;
 final class Firewall {
     private static final int FIRST_GROUP = 61_000;
 
-    private final List<Node> nodes;
+    private final List<ClusterNodeProcess> nodes;
 
-    Firewall(List<Node> nodes) throws IOException, InterruptedException {
+    Firewall(List<ClusterNodeProcess> nodes) throws IOException, InterruptedException {
         this.nodes = nodes;
         StringBuilder marks = new StringBuilder();
         nodes.forEach(node -> marks.append("meta skgid " + group(node) + " meta mark set " + mark(node) + "; "));
-        Commands.run(
+        SystemCommands.run(
                 "nft",
                 "add table ip nodes; delete table ip nodes; table ip nodes {"
                         + " chain incoming { type filter hook input priority 0; };"
@@ -25,20 +25,20 @@ final class Firewall {
     }
 
     /** The prefix of a node's command. */
-    static List<String> prefix(Node node) {
+    static List<String> prefix(ClusterNodeProcess node) {
         return List.of("setpriv", "--regid", Integer.toString(group(node)), "--clear-groups");
     }
 
-    private static int group(Node node) {
+    private static int group(ClusterNodeProcess node) {
         return FIRST_GROUP + node.number;
     }
 
-    private static int mark(Node node) {
+    private static int mark(ClusterNodeProcess node) {
         return node.number + 1;
     }
 
     /** Drops a share of what one node sends to another: to its address, or as replies on its connections. */
-    void drop(Node from, Node to, int percent) throws IOException, InterruptedException {
+    void drop(ClusterNodeProcess from, ClusterNodeProcess to, int percent) throws IOException, InterruptedException {
         String sender = "meta mark " + mark(from);
         String verdict = percent == 100 ? " drop" : " numgen random mod 100 < " + percent + " drop";
         add(sender + " ct direction original ip daddr " + to.member.host() + verdict);
@@ -47,8 +47,8 @@ final class Firewall {
     }
 
     /** Cuts a node off from the others, in both directions. */
-    void partition(Node node) throws IOException, InterruptedException {
-        for (Node other : nodes) {
+    void partition(ClusterNodeProcess node) throws IOException, InterruptedException {
+        for (ClusterNodeProcess other : nodes) {
             if (other != node) {
                 drop(node, other, 100);
                 drop(other, node, 100);
@@ -56,19 +56,19 @@ final class Firewall {
         }
     }
 
-    void cutClients(Node node) throws IOException, InterruptedException {
+    void cutClients(ClusterNodeProcess node) throws IOException, InterruptedException {
         add("tcp dport " + node.clientPort + " drop");
         add("tcp sport " + node.clientPort + " drop");
         node.note("drop packets of clients");
     }
 
     private static void add(String rule) throws IOException, InterruptedException {
-        Commands.run("nft", "add rule ip nodes incoming " + rule);
+        SystemCommands.run("nft", "add rule ip nodes incoming " + rule);
     }
 
     void heal() throws IOException, InterruptedException {
-        Commands.run("nft", "flush chain ip nodes incoming");
-        for (Node node : nodes) {
+        SystemCommands.run("nft", "flush chain ip nodes incoming");
+        for (ClusterNodeProcess node : nodes) {
             node.note("network healed");
         }
     }

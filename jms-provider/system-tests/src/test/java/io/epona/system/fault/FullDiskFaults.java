@@ -27,46 +27,46 @@ final class FullDiskFaults {
                 new Fault("full-majority", Needs.NAMESPACES, FullDiskFaults::fillMajority));
     }
 
-    private static void fillOne(Rig rig) throws Exception {
-        Node node = rig.anyNode();
+    private static void fillOne(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.anyNode();
         int fullCount = node.logged(FULL).size();
         int freedCount = node.logged(FREED).size();
-        Disks.fill(node, BELOW_RESERVE);
+        TmpfsDisks.fill(node, BELOW_RESERVE);
         rig.cluster.await(node + " logs: " + FULL, () -> node.logged(FULL).size() > fullCount);
         rig.outlastTimeout();
         rig.awaitProgress();
-        Disks.free(node);
+        TmpfsDisks.free(node);
         rig.cluster.await(node + " logs: " + FREED, () -> node.logged(FREED).size() > freedCount);
         assertEquals(fullCount + 1, node.logged(FULL).size(), node + " should log once: " + FULL);
         assertEquals(freedCount + 1, node.logged(FREED).size(), node + " should log once: " + FREED);
     }
 
-    private static void failWrites(Rig rig) throws Exception {
-        Node node = rig.anyNode();
-        Disks.fill(node, ALMOST_NOTHING);
+    private static void failWrites(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.anyNode();
+        TmpfsDisks.fill(node, ALMOST_NOTHING);
         rig.outlastTimeout();
         rig.awaitProgress();
-        Disks.free(node);
+        TmpfsDisks.free(node);
     }
 
     /** Sends are rejected, so the ledger's producers stop meanwhile. What is queued can be consumed. */
-    private static void fillMajority(Rig rig) throws Exception {
+    private static void fillMajority(FaultTestCluster rig) throws Exception {
         rig.finishLoad();
         rig.traffic.send("full", "before");
-        List<Node> followers = rig.cluster.others(rig.leader());
-        for (Node node : followers) {
-            Disks.fill(node, BELOW_RESERVE);
+        List<ClusterNodeProcess> followers = rig.cluster.others(rig.leader());
+        for (ClusterNodeProcess node : followers) {
+            TmpfsDisks.fill(node, BELOW_RESERVE);
         }
         rig.cluster.await("sends are rejected", () -> isRejected(rig));
         rig.traffic.expect("full", List.of("before"));
-        for (Node node : followers) {
-            Disks.free(node);
+        for (ClusterNodeProcess node : followers) {
+            TmpfsDisks.free(node);
         }
         rig.cluster.await("sends are accepted again", () -> !isRejected(rig));
         rig.startLoad();
     }
 
-    private static boolean isRejected(Rig rig) {
+    private static boolean isRejected(FaultTestCluster rig) {
         try {
             rig.traffic.send("probes", "probe");
             return false;

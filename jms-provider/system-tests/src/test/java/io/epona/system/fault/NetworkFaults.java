@@ -11,7 +11,7 @@ final class NetworkFaults {
 
     @FunctionalInterface
     private interface Rules {
-        void add(Rig rig, Firewall firewall) throws Exception;
+        void add(FaultTestCluster rig, Firewall firewall) throws Exception;
     }
 
     static List<Fault> all() {
@@ -34,7 +34,7 @@ final class NetworkFaults {
         return new Fault(name, Needs.NFTABLES, rig -> inject(rig, rules, true));
     }
 
-    private static void inject(Rig rig, Rules rules, boolean hasQuorum) throws Exception {
+    private static void inject(FaultTestCluster rig, Rules rules, boolean hasQuorum) throws Exception {
         Firewall firewall = new Firewall(rig.cluster.nodes);
         rules.add(rig, firewall);
         rig.outlastTimeout();
@@ -44,41 +44,41 @@ final class NetworkFaults {
         firewall.heal();
     }
 
-    private static void cutLeaderFromEverybody(Rig rig, Firewall firewall) throws Exception {
+    private static void cutLeaderFromEverybody(FaultTestCluster rig, Firewall firewall) throws Exception {
         firewall.cutClients(rig.leader());
         firewall.partition(rig.leader());
     }
 
-    private static void partitionAll(Rig rig, Firewall firewall) throws Exception {
+    private static void partitionAll(FaultTestCluster rig, Firewall firewall) throws Exception {
         firewall.partition(rig.leader());
         firewall.partition(rig.follower());
     }
 
     /** The leader and one follower lose each other, and both reach the third node. */
-    private static void cutLink(Rig rig, Firewall firewall) throws Exception {
-        Node follower = rig.follower();
+    private static void cutLink(FaultTestCluster rig, Firewall firewall) throws Exception {
+        ClusterNodeProcess follower = rig.follower();
         firewall.drop(rig.leader(), follower, 100);
         firewall.drop(follower, rig.leader(), 100);
     }
 
-    private static void dropIncoming(Rig rig, Firewall firewall) throws Exception {
-        Node node = rig.anyNode();
-        for (Node other : rig.cluster.others(node)) {
+    private static void dropIncoming(FaultTestCluster rig, Firewall firewall) throws Exception {
+        ClusterNodeProcess node = rig.anyNode();
+        for (ClusterNodeProcess other : rig.cluster.others(node)) {
             firewall.drop(other, node, 100);
         }
     }
 
-    private static void dropOutgoing(Rig rig, Firewall firewall) throws Exception {
-        Node node = rig.anyNode();
-        for (Node other : rig.cluster.others(node)) {
+    private static void dropOutgoing(FaultTestCluster rig, Firewall firewall) throws Exception {
+        ClusterNodeProcess node = rig.anyNode();
+        for (ClusterNodeProcess other : rig.cluster.others(node)) {
             firewall.drop(node, other, 100);
         }
     }
 
-    private static void losePackets(Rig rig, Firewall firewall) throws Exception {
+    private static void losePackets(FaultTestCluster rig, Firewall firewall) throws Exception {
         int percent = rig.pick(LOSS_PERCENTS);
-        for (Node node : rig.cluster.nodes) {
-            for (Node other : rig.cluster.others(node)) {
+        for (ClusterNodeProcess node : rig.cluster.nodes) {
+            for (ClusterNodeProcess other : rig.cluster.others(node)) {
                 firewall.drop(node, other, percent);
             }
         }

@@ -1,7 +1,7 @@
 package io.epona.system.fault;
 
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.server.console.Schema;
+import io.epona.server.console.JsonSchemaCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Map;
 record NodeStatus(String role, long term, long logPosition, List<String> roles, String alarm, boolean isEncrypted) {
     private static final List<String> HEALTHY = List.of(Role.LEADER.label(), Role.FOLLOWER.label());
 
-    static NodeStatus of(Node node) {
+    static NodeStatus of(ClusterNodeProcess node) {
         return node.get("/api/cluster")
                 .map(json -> parse(json, node.number))
                 .orElseGet(() -> new NodeStatus(Role.UNREACHABLE.label(), -1, 0, List.of(), "", false));
@@ -25,7 +25,7 @@ record NodeStatus(String role, long term, long logPosition, List<String> roles, 
     private static NodeStatus parse(String json, int number) {
         List<?> members;
         try {
-            members = (List<?>) ((Map<?, ?>) Schema.parse(json)).get("members");
+            members = (List<?>) ((Map<?, ?>) JsonSchemaCheck.parse(json)).get("members");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -34,7 +34,7 @@ final class ProcessFaults {
     }
 
     /** The node is restarted at once, as by a supervisor, or after the others have continued without it. */
-    private static void kill(Rig rig, Node node) throws Exception {
+    private static void kill(FaultTestCluster rig, ClusterNodeProcess node) throws Exception {
         node.kill();
         if (rig.random.nextBoolean()) {
             rig.awaitProgress();
@@ -43,10 +43,10 @@ final class ProcessFaults {
     }
 
     /** In one of four cases, two nodes have to serve before the third is back. */
-    private static void killAll(Rig rig) throws Exception {
-        List<Node> nodes = new ArrayList<>(rig.cluster.nodes);
+    private static void killAll(FaultTestCluster rig) throws Exception {
+        List<ClusterNodeProcess> nodes = new ArrayList<>(rig.cluster.nodes);
         Collections.shuffle(nodes, rig.random);
-        Node.kill(nodes);
+        ClusterNodeProcess.kill(nodes);
         nodes.get(0).start();
         nodes.get(1).start();
         if (rig.random.nextInt(4) == 0) {
@@ -55,7 +55,7 @@ final class ProcessFaults {
         nodes.get(2).start();
     }
 
-    private static void killLeaderOfReleasedClient(Rig rig) throws Exception {
+    private static void killLeaderOfReleasedClient(FaultTestCluster rig) throws Exception {
         try (ReleasedClient client = ReleasedClient.first(rig.directory)) {
             LedgerLoad load =
                     new LedgerLoad(client.factory(rig.cluster.uri()), ModelBroker.FOREIGN_PREFIX + "released.");
@@ -67,22 +67,22 @@ final class ProcessFaults {
         }
     }
 
-    private static void terminate(Rig rig) throws Exception {
-        Node node = rig.random.nextInt(4) == 0 ? rig.follower() : rig.leader();
+    private static void terminate(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.random.nextInt(4) == 0 ? rig.follower() : rig.leader();
         node.terminate();
         rig.awaitProgress();
         node.start();
     }
 
     /** The node may wake up before, during or after an election. */
-    private static void pauseAroundTimeout(Rig rig) throws Exception {
-        Node node = rig.anyNode();
+    private static void pauseAroundTimeout(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.anyNode();
         node.pause();
         rig.cluster.hold(rig.random.nextInt(rig.heartbeatTimeoutMs / 2, rig.heartbeatTimeoutMs * 3 / 2));
         node.resume();
     }
 
-    private static void pause(Rig rig, Node node, long durationMs) throws Exception {
+    private static void pause(FaultTestCluster rig, ClusterNodeProcess node, long durationMs) throws Exception {
         node.pause();
         rig.awaitProgress();
         rig.cluster.hold(durationMs);
@@ -90,8 +90,8 @@ final class ProcessFaults {
     }
 
     /** A follower is down until the others have purged the Raft log that it would need to catch up. */
-    private static void leaveBehind(Rig rig) throws Exception {
-        Node node = rig.follower();
+    private static void leaveBehind(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.follower();
         boolean isKilled = rig.random.nextBoolean();
         if (isKilled) {
             node.kill();
@@ -100,7 +100,7 @@ final class ProcessFaults {
         }
         List<Path> files = FileKind.RAFT_LOG.files(node);
         long lastFile = FileKind.position(files.get(files.size() - 1));
-        for (Node other : rig.cluster.others(node)) {
+        for (ClusterNodeProcess other : rig.cluster.others(node)) {
             rig.cluster.await(other + " has purged its Raft log", () -> {
                 if (FileKind.position(FileKind.RAFT_LOG.files(other).get(0)) > lastFile) {
                     return true;

@@ -35,8 +35,8 @@ class RollingUpgradeSystemTest {
 
     private final List<LedgerLoad> loads = new ArrayList<>();
     private List<String> oldRelease;
-    private Cluster cluster;
-    private Traffic traffic;
+    private ProcessCluster cluster;
+    private LogFillingClient traffic;
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -49,8 +49,8 @@ class RollingUpgradeSystemTest {
                 jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
         Path directory = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "cluster-faults").toAbsolutePath()), "upgrade");
-        WallClock.print("logs and data are in " + directory);
-        try (Cluster started = new Cluster(directory, false);
+        TimestampedOutput.print("logs and data are in " + directory);
+        try (ProcessCluster started = new ProcessCluster(directory, false);
                 ReleasedClient oldClient = new ReleasedClient(jars)) {
             cluster = started;
             run(oldClient);
@@ -60,7 +60,7 @@ class RollingUpgradeSystemTest {
             loads.forEach(LedgerLoad::close);
         }
         if (!FaultSettings.KEEPS_LOGS) {
-            Commands.deleteTree(directory);
+            SystemCommands.deleteTree(directory);
         }
     }
 
@@ -77,8 +77,8 @@ class RollingUpgradeSystemTest {
     private void run(ReleasedClient oldClient) throws Exception {
         cluster.nodes.forEach(node -> node.install(cluster.java(node, oldRelease)));
         cluster.start(FaultSettings.ofSystem().heartbeatTimeoutMs(), false);
-        Node leader = awaitLeader();
-        try (Traffic opened = new Traffic(cluster.uri())) {
+        ClusterNodeProcess leader = awaitLeader();
+        try (LogFillingClient opened = new LogFillingClient(cluster.uri())) {
             traffic = opened;
             loads.add(new LedgerLoad(oldClient.factory(cluster.uri()), "old."));
             loads.add(new LedgerLoad(new EponaConnectionFactory(cluster.uri()), "new."));
@@ -86,16 +86,16 @@ class RollingUpgradeSystemTest {
             upgrade(leader, cluster.others(leader));
             rejectDowngrade(cluster.others(awaitLeader()).get(0));
             for (LedgerLoad load : loads) {
-                WallClock.print(
+                TimestampedOutput.print(
                         "ledger balances: longestPauseMs=" + load.takeLongestPauseMs() + " confirmed=" + load.finish());
             }
             traffic.expectKeptAt(cluster.uri());
-            Journals.awaitReplication(cluster, traffic);
+            NodeJournalChecks.awaitReplication(cluster, traffic);
         }
-        Journals.stopAndCompare(cluster);
+        NodeJournalChecks.stopAndCompare(cluster);
     }
 
-    private void upgrade(Node leader, List<Node> followers) throws Exception {
+    private void upgrade(ClusterNodeProcess leader, List<ClusterNodeProcess> followers) throws Exception {
         restart(followers.get(0), false);
         // Until the new format is activated, a node may be downgraded.
         restart(followers.get(0), true);
@@ -105,7 +105,7 @@ class RollingUpgradeSystemTest {
         // The former leader comes back as an old follower of a new leader.
         restart(leader, true);
         traffic.pass(SNAPSHOT_MIB);
-        Journals.awaitReplication(cluster, traffic);
+        NodeJournalChecks.awaitReplication(cluster, traffic);
         assertEquals(OLD_EFFECTS_VERSION, effectsVersion(), "activated while a node has the old release");
         restart(leader, false);
         cluster.await("the new format is active", () -> effectsVersion() == EffectsFormat.SUPPORTED);
@@ -113,7 +113,7 @@ class RollingUpgradeSystemTest {
         restart(cluster.leader(), false);
     }
 
-    private void rejectDowngrade(Node node) throws Exception {
+    private void rejectDowngrade(ClusterNodeProcess node) throws Exception {
         node.terminate();
         node.install(cluster.java(node, oldRelease));
         node.note("downgrade");
@@ -123,17 +123,17 @@ class RollingUpgradeSystemTest {
         start(node, false);
     }
 
-    private void restart(Node node, boolean isOld) throws Exception {
+    private void restart(ClusterNodeProcess node, boolean isOld) throws Exception {
         node.terminate();
         awaitProgress();
         start(node, isOld);
     }
 
-    private void start(Node node, boolean isOld) throws IOException {
+    private void start(ClusterNodeProcess node, boolean isOld) throws IOException {
         node.install(cluster.java(node, isOld ? oldRelease : QuickJvm.options()));
         node.note(isOld ? "old release" : "new release");
         node.start();
-        Journals.awaitReplication(cluster, traffic);
+        NodeJournalChecks.awaitReplication(cluster, traffic);
         awaitProgress();
     }
 
@@ -142,8 +142,8 @@ class RollingUpgradeSystemTest {
     }
 
     /** The old release has no {@code /api/cluster}. */
-    private Node awaitLeader() {
-        List<Node> ready = new ArrayList<>();
+    private ClusterNodeProcess awaitLeader() {
+        List<ClusterNodeProcess> ready = new ArrayList<>();
         cluster.await("a node is ready", () -> {
             cluster.nodes.stream()
                     .filter(node -> node.get("/health/ready").isPresent())

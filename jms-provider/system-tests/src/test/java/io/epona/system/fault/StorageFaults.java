@@ -58,9 +58,9 @@ final class StorageFaults {
         return "truncated";
     }
 
-    private static void damage(Rig rig, FileKind kind, Damage damage) throws Exception {
+    private static void damage(FaultTestCluster rig, FileKind kind, Damage damage) throws Exception {
         // Only a leader writes checkpoints.
-        Node node = kind == FileKind.CHECKPOINT ? rig.leader() : rig.anyNode();
+        ClusterNodeProcess node = kind == FileKind.CHECKPOINT ? rig.leader() : rig.anyNode();
         if (kind.files(node).isEmpty()) {
             createFiles(rig, node, kind);
         }
@@ -85,7 +85,7 @@ final class StorageFaults {
     }
 
     /** Snapshots and checkpoints come with traffic. */
-    private static void createFiles(Rig rig, Node node, FileKind kind) {
+    private static void createFiles(FaultTestCluster rig, ClusterNodeProcess node, FileKind kind) {
         rig.cluster.await(node + " has a file of kind " + kind, () -> {
             rig.traffic.pass(BULK_STEP_MIB);
             return !kind.files(node).isEmpty();
@@ -103,10 +103,10 @@ final class StorageFaults {
     }
 
     /** Damage that stayed unnoticed would add up to that of a majority. It ends with a resync, or with its segment. */
-    private static void awaitIntactJournal(Rig rig, Node node) {
+    private static void awaitIntactJournal(FaultTestCluster rig, ClusterNodeProcess node) {
         rig.cluster.await("the journal of " + node + " verifies", () -> {
             rig.cluster.hold(VERIFY_INTERVAL_MS);
-            return Journals.verify(node).exitCode() == 0;
+            return NodeJournalChecks.verify(node).exitCode() == 0;
         });
     }
 
@@ -114,19 +114,19 @@ final class StorageFaults {
      * A power loss cuts the leader's last write short. The write is of a message that is sent while both followers are paused, and
      * they are killed without waking, so neither that message nor anything behind it was confirmed.
      */
-    private static void tearWrite(Rig rig) throws Exception {
-        Node leader = rig.leader();
+    private static void tearWrite(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess leader = rig.leader();
         String marker = String.format("torn%016x", System.nanoTime());
         String text = marker.repeat(MARKER_REPEATS);
         int depth = rig.random.nextInt(text.length() - SECTOR_SIZE);
-        for (Node follower : rig.cluster.others(leader)) {
+        for (ClusterNodeProcess follower : rig.cluster.others(leader)) {
             follower.pause();
         }
         CompletableFuture<Void> send = CompletableFuture.runAsync(() -> rig.traffic.send("torn", text));
         rig.cluster.hold(rig.heartbeatTimeoutMs / 4);
-        Node.kill(rig.cluster.nodes);
+        ClusterNodeProcess.kill(rig.cluster.nodes);
         tear(leader, marker, depth);
-        for (Node node : rig.cluster.nodes) {
+        for (ClusterNodeProcess node : rig.cluster.nodes) {
             node.start();
         }
         rig.cluster.await("the torn send is repeated", send::isDone);
@@ -135,7 +135,7 @@ final class StorageFaults {
     }
 
     /** Zeroes the Raft log from a sector boundary that lies about {@code depth} bytes behind the first marker. */
-    private static void tear(Node node, String marker, int depth) throws IOException {
+    private static void tear(ClusterNodeProcess node, String marker, int depth) throws IOException {
         boolean isTorn = false;
         for (Path path : FileKind.RAFT_LOG.files(node)) {
             String content = Files.readString(path, StandardCharsets.ISO_8859_1);
@@ -156,20 +156,20 @@ final class StorageFaults {
         }
     }
 
-    private static void wipe(Rig rig) throws Exception {
-        Node node = rig.anyNode();
+    private static void wipe(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.anyNode();
         node.kill();
-        Commands.deleteTree(node.data);
+        SystemCommands.deleteTree(node.data);
         node.note("data deleted");
         node.start();
     }
 
     /** As when a virtual machine is reset to a snapshot. The copy may be of an earlier term. */
-    private static void restoreOldCopy(Rig rig) throws Exception {
-        Node node = rig.follower();
+    private static void restoreOldCopy(FaultTestCluster rig) throws Exception {
+        ClusterNodeProcess node = rig.follower();
         Path copy = node.disk.resolve("old");
         node.pause();
-        Commands.copyTree(node.data, copy);
+        SystemCommands.copyTree(node.data, copy);
         node.resume();
         rig.traffic.pass(rig.random.nextInt(MAX_STALE_MIB));
         rig.cluster.awaitRejoin();
@@ -178,7 +178,7 @@ final class StorageFaults {
             rig.cluster.awaitRejoin();
         }
         node.kill();
-        Commands.deleteTree(node.data);
+        SystemCommands.deleteTree(node.data);
         Files.move(copy, node.data);
         node.note("old copy restored");
         // The node cannot know that it has forgotten entries. If it voted now, it could elect one that lacks them.

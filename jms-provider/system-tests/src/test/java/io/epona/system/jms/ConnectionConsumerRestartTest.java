@@ -57,7 +57,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
         return String.format("m%03d", i);
     }
 
-    private ServerThreads replyingPool(int mode, MessageListener before) throws JMSException {
+    private TestServerSessionPool replyingPool(int mode, MessageListener before) throws JMSException {
         Session[] sessions = new Session[3];
         for (int i = 0; i < sessions.length; i++) {
             Session session = connection.createSession(mode);
@@ -68,7 +68,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
             });
             sessions[i] = session;
         }
-        return new ServerThreads(sessions);
+        return new TestServerSessionPool(sessions);
     }
 
     private static void reply(Session session, MessageProducer producer, Message message) {
@@ -124,7 +124,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
                 awaitRestart();
             }
         };
-        try (ServerThreads pool = replyingPool(mode, before)) {
+        try (TestServerSessionPool pool = replyingPool(mode, before)) {
             connection.createConnectionConsumer(connection.createSession().createQueue("in"), null, pool, LOAD_LIMIT);
             assertTrue(toHear.await(DEADLINE_MS, TimeUnit.MILLISECONDS));
 
@@ -152,7 +152,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
                 Session.DUPS_OK_ACKNOWLEDGE
             })
     void shouldContinueAcrossRestartsWhileListenersRun(int mode) throws Exception {
-        try (ServerThreads pool = replyingPool(mode, message -> {})) {
+        try (TestServerSessionPool pool = replyingPool(mode, message -> {})) {
             connection.createConnectionConsumer(connection.createSession().createQueue("in"), null, pool, LOAD_LIMIT);
             List<String> texts = new ArrayList<>(receive(20));
             restartBroker();

@@ -91,7 +91,7 @@ class ConnectionConsumerTest extends JmsTest {
         for (int mode : new int[] {Session.AUTO_ACKNOWLEDGE, Session.DUPS_OK_ACKNOWLEDGE}) {
             String queue = "automatic-" + mode;
             try (Connection connection = connect();
-                    ServerThreads pool = new ServerThreads(listening(connection, mode, this::hear))) {
+                    TestServerSessionPool pool = new TestServerSessionPool(listening(connection, mode, this::hear))) {
                 ConnectionConsumer consumer = connection.createConnectionConsumer(
                         connection.createSession().createQueue(queue), null, pool, 3);
                 assertSame(pool, consumer.getServerSessionPool());
@@ -118,7 +118,7 @@ class ConnectionConsumerTest extends JmsTest {
             }
         };
         try (Connection connection = connect();
-                ServerThreads pool = new ServerThreads(
+                TestServerSessionPool pool = new TestServerSessionPool(
                         listening(connection, Session.AUTO_ACKNOWLEDGE, meeting),
                         listening(connection, Session.AUTO_ACKNOWLEDGE, meeting))) {
             send("spread", 0, 2);
@@ -146,7 +146,7 @@ class ConnectionConsumerTest extends JmsTest {
                     throw new java.lang.IllegalStateException(e);
                 }
             });
-            try (ServerThreads pool = new ServerThreads(session)) {
+            try (TestServerSessionPool pool = new TestServerSessionPool(session)) {
                 connection.createConnectionConsumer(session.createQueue("transacted-in"), null, pool, 1);
                 send("transacted-in", 0, 1);
                 Session other = connection.createSession();
@@ -177,7 +177,7 @@ class ConnectionConsumerTest extends JmsTest {
                 }
             });
             send("rest", 0, 3);
-            try (ServerThreads pool = new ServerThreads(session)) {
+            try (TestServerSessionPool pool = new TestServerSessionPool(session)) {
                 connection.createConnectionConsumer(session.createQueue("rest"), null, pool, 3);
                 // New messages may precede those requeued by the rollback: a load takes whatever is available.
                 assertEquals(
@@ -204,7 +204,7 @@ class ConnectionConsumerTest extends JmsTest {
                 }
             });
             send("client-ack", 0, 1);
-            try (ServerThreads pool = new ServerThreads(session)) {
+            try (TestServerSessionPool pool = new TestServerSessionPool(session)) {
                 connection.createConnectionConsumer(session.createQueue("client-ack"), null, pool, 3);
                 assertEquals(List.of("m0/1", "m0/2"), nextHeard(2));
             }
@@ -216,7 +216,7 @@ class ConnectionConsumerTest extends JmsTest {
     void shouldRedeliverWhenAListenerThrows() throws Exception {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         try (Connection connection = connect();
-                ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, message -> {
+                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, message -> {
                     hear(message);
                     if (isFirst.getAndSet(false)) {
                         throw new IllegalArgumentException("planted");
@@ -235,7 +235,7 @@ class ConnectionConsumerTest extends JmsTest {
     void shouldReportAFailingPoolToTheExceptionListenerAndLoseNothing() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = connect();
-                ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.setExceptionListener(failures::add);
             pool.failuresToCome.set(1);
             pool.startFailuresToCome.set(1);
@@ -257,7 +257,7 @@ class ConnectionConsumerTest extends JmsTest {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = connect();
                 Connection other = connect();
-                ServerThreads pool = new ServerThreads(listening(other, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool = new TestServerSessionPool(listening(other, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.setExceptionListener(failures::add);
             send("foreign-session", 0, 1);
             ConnectionConsumer consumer = connection.createConnectionConsumer(
@@ -279,7 +279,7 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldDeliverNothingWhileTheConnectionIsStopped() throws Exception {
         try (Connection connection = connect();
-                ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.createConnectionConsumer(connection.createSession().createQueue("stopped"), null, pool, 10);
             send("stopped", 0, 1);
             assertEquals("m0", nextHeard());
@@ -303,7 +303,7 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldConsumeTopicsWithAndWithoutASubscription() throws Exception {
         try (Connection connection = connect("cc-client");
-                ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("cc-topic");
             MessageProducer producer = session.createProducer(topic);
@@ -329,7 +329,7 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldShareSubscriptionsWithOtherConsumers() throws Exception {
         try (Connection connection = connect();
-                ServerThreads pool = new ServerThreads(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("cc-shared");
             MessageProducer producer = session.createProducer(topic);
@@ -360,7 +360,7 @@ class ConnectionConsumerTest extends JmsTest {
             });
             Session sending = connection.createSession();
             Topic topic = sending.createTopic("cc-ending");
-            try (ServerThreads pool = new ServerThreads(session)) {
+            try (TestServerSessionPool pool = new TestServerSessionPool(session)) {
                 ConnectionConsumer consumer = connection.createConnectionConsumer(topic, null, pool, 1);
                 sending.createProducer(topic).send(sending.createTextMessage("one"));
                 assertEquals("one", nextHeard());
@@ -376,7 +376,7 @@ class ConnectionConsumerTest extends JmsTest {
     void shouldRejectWhatTheSpecificationForbids() throws Exception {
         Connection connection = connect();
         Session session = listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear);
-        ServerThreads pool = new ServerThreads(session);
+        TestServerSessionPool pool = new TestServerSessionPool(session);
         Session other = connection.createSession();
         Queue queue = other.createQueue("refused");
         assertThrows(JMSException.class, () -> connection.createConnectionConsumer(queue, null, null, 1));
@@ -415,7 +415,7 @@ class ConnectionConsumerTest extends JmsTest {
                 refusals.add(assertThrows(JMSException.class, connection::close).getClass());
             });
             send("closing", 0, 1);
-            try (ServerThreads pool = new ServerThreads(session)) {
+            try (TestServerSessionPool pool = new TestServerSessionPool(session)) {
                 connection.createConnectionConsumer(session.createQueue("closing"), null, pool, 1);
                 for (int i = 0; i < 3; i++) {
                     assertEquals(IllegalStateException.class, refusals.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS));

@@ -64,7 +64,7 @@ class ForeignObjectsTest extends JmsTest {
         own.setJMSCorrelationID("correlation");
         own.setJMSType("type");
         own.setJMSReplyTo(session.createTopic("replies"));
-        T foreign = Foreign.of(type, own);
+        T foreign = ForeignObjectFactory.of(type, own);
         producer.send(foreign, DeliveryMode.NON_PERSISTENT, 7, 60_000);
         Message received = consumer.receive(TIMEOUT_MS);
         assertNotNull(received);
@@ -121,7 +121,7 @@ class ForeignObjectsTest extends JmsTest {
 
     @Test
     void shouldGiveTheForeignMessageItselfToACompletionListener() throws Exception {
-        TextMessage foreign = Foreign.of(TextMessage.class, session.createTextMessage("async"));
+        TextMessage foreign = ForeignObjectFactory.of(TextMessage.class, session.createTextMessage("async"));
         CompletableFuture<Message> completed = new CompletableFuture<>();
         producer.send(foreign, new CompletionListener() {
             @Override
@@ -140,7 +140,7 @@ class ForeignObjectsTest extends JmsTest {
 
     @Test
     void shouldLeaveOutAForeignReplyTo() throws Exception {
-        Queue foreignQueue = Foreign.of(Queue.class, queue);
+        Queue foreignQueue = ForeignObjectFactory.of(Queue.class, queue);
         TextMessage own = session.createTextMessage("x");
         TextMessage foreign = (TextMessage) java.lang.reflect.Proxy.newProxyInstance(
                 getClass().getClassLoader(),
@@ -155,8 +155,8 @@ class ForeignObjectsTest extends JmsTest {
 
     @Test
     void shouldRejectForeignDestinations() throws Exception {
-        Queue foreignQueue = Foreign.of(Queue.class, queue);
-        Topic foreignTopic = Foreign.of(Topic.class, session.createTopic("t"));
+        Queue foreignQueue = ForeignObjectFactory.of(Queue.class, queue);
+        Topic foreignTopic = ForeignObjectFactory.of(Topic.class, session.createTopic("t"));
         MessageProducer any = session.createProducer(null);
         Message message = session.createMessage();
         for (Destination destination : new Destination[] {foreignQueue, foreignTopic}) {

@@ -3,7 +3,7 @@ package io.epona.system.jms;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cluster.Twin;
+import io.epona.server.cluster.LeaderFollowerPair;
 import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public abstract class JmsTest {
     protected Path directory;
 
     private final String vmName = "jms-test-" + BROKERS.incrementAndGet();
-    private final Twin twin = new Twin();
+    private final LeaderFollowerPair twin = new LeaderFollowerPair();
     private final int port = Ports.next();
     private EponaBroker broker;
 
@@ -36,7 +36,7 @@ public abstract class JmsTest {
     }
 
     private boolean isTwin() {
-        return Twin.IS_ON && canHaveTwin();
+        return LeaderFollowerPair.IS_ON && canHaveTwin();
     }
 
     /** Whether a follower could replicate this broker: not if it has no journal, or the test replaces the journal. */

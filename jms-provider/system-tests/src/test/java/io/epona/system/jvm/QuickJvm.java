@@ -83,7 +83,7 @@ public final class QuickJvm {
                 "-XX:DumpLoadedClassList=" + classes,
                 "-cp",
                 CLASS_PATH,
-                "io.epona.server.cli.Rehearsal",
+                "io.epona.server.cli.CdsTrainingRun",
                 data.toString());
         Files.write(classes, xaClasses(), StandardOpenOption.APPEND);
         run(

@@ -6,13 +6,13 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.DestinationState;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.driver.ScheduleSpec;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.ModelSelector;
 import jakarta.jms.Connection;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -45,12 +45,12 @@ final class JmsAdmin implements AdminDriver {
         this.clock = clock;
     }
 
-    private static String uri(Address address) {
+    private static String uri(DestinationAddress address) {
         return (address.isTopic() ? "topic://" : "queue://") + address.name();
     }
 
     @Override
-    public Result create(Address destination) {
+    public DriverResponse create(DestinationAddress destination) {
         return JmsCall.attempt(
                 destination.isTopic()
                         ? () -> admin.createTopic(destination.name())
@@ -58,14 +58,14 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public Result delete(Address destination, boolean isForced, Set<Integer> closed) {
+    public DriverResponse delete(DestinationAddress destination, boolean isForced, Set<Integer> closed) {
         String name = destination.name();
         return JmsCall.count(
                 () -> destination.isTopic() ? admin.deleteTopic(name, isForced) : admin.deleteQueue(name, isForced));
     }
 
     @Override
-    public Result setProperties(Address destination, Map<String, String> changes) {
+    public DriverResponse setProperties(DestinationAddress destination, Map<String, String> changes) {
         return JmsCall.attempt(
                 destination.isTopic()
                         ? () -> admin.setTopicProperties(destination.name(), true, changes)
@@ -73,19 +73,19 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public Result purge(Address queue, Selector selector, int limit) {
+    public DriverResponse purge(DestinationAddress queue, ModelSelector selector, int limit) {
         return JmsCall.count(() ->
                 admin.purge(queue.name(), selector.text(), limit, NO_PROGRESS).count());
     }
 
     @Override
-    public Result move(Address queue, Address target, Selector selector, int limit) {
+    public DriverResponse move(DestinationAddress queue, DestinationAddress target, ModelSelector selector, int limit) {
         return JmsCall.count(() -> admin.move(queue.name(), target.name(), selector.text(), limit, NO_PROGRESS)
                 .count());
     }
 
     @Override
-    public Result reschedule(Address queue, Selector selector, long dueMs) {
+    public DriverResponse reschedule(DestinationAddress queue, ModelSelector selector, long dueMs) {
         DelayedMessages delayed = JmsCall.get(() -> admin.delayed(queue.name()));
         Instant due = dueMs == 0 ? null : clock.future(dueMs);
         return JmsCall.count(() -> (dueMs < 0
@@ -95,19 +95,19 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public Result replay(Address source, Address target, Selector selector, long fromMs, long toMs) {
+    public DriverResponse replay(DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
         Replay replay =
                 new Replay(!source.isTopic(), source.name(), clock.start(), null, selector.text(), target.name());
         return JmsCall.count(() -> admin.replay(replay, NO_PROGRESS));
     }
 
     @Override
-    public Result seek(String clientId, String subscription, long fromMs) {
+    public DriverResponse seek(String clientId, String subscription, long fromMs) {
         return JmsCall.attempt(() -> admin.seek(clientId, subscription, clock.point(fromMs)));
     }
 
     @Override
-    public Result createSchedule(ScheduleSpec schedule) {
+    public DriverResponse createSchedule(ScheduleSpec schedule) {
         return JmsCall.attempt(() -> admin.createSchedule(new Schedule(
                 schedule.name(),
                 SELDOM,
@@ -118,41 +118,41 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public Result deleteSchedule(String name) {
+    public DriverResponse deleteSchedule(String name) {
         return JmsCall.attempt(() -> admin.deleteSchedule(name));
     }
 
     @Override
-    public Map<Address, DestinationState> destinations() {
-        Map<Address, DestinationState> states = new HashMap<>();
+    public Map<DestinationAddress, DestinationState> destinations() {
+        Map<DestinationAddress, DestinationState> states = new HashMap<>();
         for (DestinationInfo info : JmsCall.get(() -> admin.destinations(""))) {
             if (info.name().startsWith(ModelBroker.FOREIGN_PREFIX)) {
                 continue;
             }
             states.put(
-                    new Address(info.name(), !info.isQueue()),
+                    new DestinationAddress(info.name(), !info.isQueue()),
                     new DestinationState(info.messages(), info.inFlight(), info.delayed(), info.properties()));
         }
         return states;
     }
 
     @Override
-    public Map<String, Long> subscriptions(Address topic) {
+    public Map<String, Long> subscriptions(DestinationAddress topic) {
         return JmsCall.get(() -> admin.subscriptions(topic.name())).stream()
                 .collect(Collectors.toMap(info -> info.clientId() + "/" + info.name(), info -> info.messages()));
     }
 
     @Override
-    public boolean isStored(Message message) {
+    public boolean isStored(ModelMessage message) {
         return JmsCall.get(() -> EponaJms.isStored(connection, messages.messageIds.get(message.id())));
     }
 
     @Override
-    public void readReports(Address destination, Message message) {
+    public void readReports(DestinationAddress destination, ModelMessage message) {
         for (String report : List.of("status", "destinations", "connections", "consumers", "schedules")) {
             rows(report, "");
         }
-        rows("pastMessages", (destination.isPattern() ? "*" : uri(destination)) + " 0 0 " + Selector.RED.text());
+        rows("pastMessages", (destination.isPattern() ? "*" : uri(destination)) + " 0 0 " + ModelSelector.RED.text());
         if (message != null) {
             rows("messageTrace", messages.messageIds.get(message.id()));
         }

@@ -1,6 +1,6 @@
 package io.epona.system.model;
 
-import io.epona.testing.driver.Result;
+import io.epona.testing.driver.DriverResponse;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import javax.transaction.xa.XAException;
@@ -33,17 +33,17 @@ interface JmsCall<T> {
     }
 
     /** Makes a call that the broker may reject, and that yields a count. */
-    static Result count(JmsCall<Long> call) {
+    static DriverResponse count(JmsCall<Long> call) {
         return get(() -> {
             try {
-                return new Result(call.call(), null);
+                return new DriverResponse(call.call(), null);
             } catch (JMSException | XAException e) {
-                return Result.rejected(e.toString());
+                return DriverResponse.rejected(e.toString());
             }
         });
     }
 
-    static Result attempt(Action action) {
+    static DriverResponse attempt(Action action) {
         return count(() -> {
             action.run();
             return 0L;

@@ -2,15 +2,15 @@ package io.epona.system.model;
 
 import io.epona.jms.EponaJms;
 import io.epona.server.cli.CliRun;
-import io.epona.testing.driver.Address;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.Decision;
-import io.epona.testing.driver.Delivery;
+import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Message;
-import io.epona.testing.driver.Result;
-import io.epona.testing.driver.Selector;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -46,7 +46,7 @@ final class JmsClients implements ClientDriver {
     /** Every message that was received, by the tag of its delivery. */
     private final List<jakarta.jms.Message> received = new ArrayList<>();
 
-    private final List<Delivery> deliveries = new ArrayList<>();
+    private final List<ObservedDelivery> deliveries = new ArrayList<>();
     private int applicationCount;
 
     private record Open(SessionId session, MessageConsumer consumer) {}
@@ -81,8 +81,8 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public List<Result> send(SessionId id, List<Message> sent) {
-        List<Result> results = sent.stream()
+    public List<DriverResponse> send(SessionId id, List<ModelMessage> sent) {
+        List<DriverResponse> results = sent.stream()
                 .map(message -> JmsCall.attempt(() -> messages.send(session(id), message, clock.nowMs())))
                 .toList();
         JmsCall.run(applications[id.client()]::roundTrip);
@@ -90,7 +90,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public void sendInTransaction(SessionId id, List<Message> sent) {
+    public void sendInTransaction(SessionId id, List<ModelMessage> sent) {
         JmsApplication application = applications[id.client()];
         sent.forEach(
                 message -> JmsCall.run(() -> messages.send(application.working(id.mode()), message, clock.nowMs())));
@@ -98,7 +98,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public Result commit(SessionId id, List<Delivery> consumed) {
+    public DriverResponse commit(SessionId id, List<ObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
         return JmsCall.attempt(() -> {
             switch (id.mode()) {
@@ -109,14 +109,14 @@ final class JmsClients implements ClientDriver {
         });
     }
 
-    private void acknowledge(List<Delivery> consumed) throws JMSException {
-        for (Delivery delivery : consumed) {
+    private void acknowledge(List<ObservedDelivery> consumed) throws JMSException {
+        for (ObservedDelivery delivery : consumed) {
             received.get((int) delivery.tag()).acknowledge();
         }
     }
 
     @Override
-    public void rollBack(SessionId id, List<Delivery> seen) {
+    public void rollBack(SessionId id, List<ObservedDelivery> seen) {
         JmsApplication application = applications[id.client()];
         JmsCall.run(() -> {
             switch (id.mode()) {
@@ -145,13 +145,13 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public Result prepare(SessionId id, List<Delivery> consumed) {
+    public DriverResponse prepare(SessionId id, List<ObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
         return JmsCall.attempt(() -> application.resource().prepare(application.endBranch()));
     }
 
     @Override
-    public Result decide(String branch, Decision decision) {
+    public DriverResponse decide(String branch, ModelBranchDecision decision) {
         return switch (decision) {
             case COMMIT -> JmsCall.attempt(() -> operator.resource().commit(JmsApplication.xid(branch), false));
             case ROLLBACK -> JmsCall.attempt(() -> operator.resource().rollback(JmsApplication.xid(branch)));
@@ -161,11 +161,11 @@ final class JmsClients implements ClientDriver {
         };
     }
 
-    private Result decideByCommand(String branch, String verb) {
+    private DriverResponse decideByCommand(String branch, String verb) {
         String xid = JmsApplication.xid(branch).toString();
         CliRun decided = CliRun.run("", "tx", verb, xid, "--url", broker.uri());
         JmsCall.attempt(() -> operator.resource().forget(JmsApplication.xid(branch)));
-        return decided.exitCode() == 0 ? Result.ACCEPTED : Result.rejected(decided.toString());
+        return decided.exitCode() == 0 ? DriverResponse.ACCEPTED : DriverResponse.rejected(decided.toString());
     }
 
     @Override
@@ -176,7 +176,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public Result open(ConsumerSpec spec) {
+    public DriverResponse open(ConsumerSpec spec) {
         return JmsCall.attempt(() -> consumers.put(spec.id(), new Open(spec.session(), create(spec))));
     }
 
@@ -198,7 +198,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public void close(int consumer, List<Delivery> seen) {
+    public void close(int consumer, List<ObservedDelivery> seen) {
         JmsCall.run(consumers.remove(consumer).consumer()::close);
     }
 
@@ -219,21 +219,21 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public List<Delivery> takeDeliveries() {
-        List<Delivery> taken = List.copyOf(deliveries);
+    public List<ObservedDelivery> takeDeliveries() {
+        List<ObservedDelivery> taken = List.copyOf(deliveries);
         deliveries.clear();
         return taken;
     }
 
     @Override
-    public void forget(List<Delivery> gone) {
+    public void forget(List<ObservedDelivery> gone) {
         // They are settled with whatever their session settles next.
     }
 
     @Override
-    public List<Delivery> browse(Address queue, Selector selector) {
+    public List<ObservedDelivery> browse(DestinationAddress queue, ModelSelector selector) {
         Session session = operator.session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
-        List<Delivery> browsed = new ArrayList<>();
+        List<ObservedDelivery> browsed = new ArrayList<>();
         JmsCall.run(() -> {
             try (QueueBrowser browser = session.createBrowser(session.createQueue(queue.name()), selector.text())) {
                 for (Enumeration<?> all = browser.getEnumeration(); all.hasMoreElements(); ) {
@@ -245,14 +245,14 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public Result unsubscribe(int client, String subscription) {
+    public DriverResponse unsubscribe(int client, String subscription) {
         return JmsCall.attempt(() -> applications[client]
                 .session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE)
                 .unsubscribe(subscription));
     }
 
     @Override
-    public void createTemporary(int client, Address address) {
+    public void createTemporary(int client, DestinationAddress address) {
         Session session = applications[client].session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         messages.temporaries.put(
                 address,
@@ -260,7 +260,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public Result deleteTemporary(int client, Address address) {
+    public DriverResponse deleteTemporary(int client, DestinationAddress address) {
         Destination temporary = messages.temporaries.get(address);
         return JmsCall.attempt(
                 address.isTopic() ? ((TemporaryTopic) temporary)::delete : ((TemporaryQueue) temporary)::delete);
@@ -274,7 +274,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public Result sendBlocked(SessionId session, Message message, Runnable action) {
+    public DriverResponse sendBlocked(SessionId session, ModelMessage message, Runnable action) {
         throw unsupported(Feature.VIRTUAL_TIME);
     }
 
@@ -284,12 +284,12 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public void giveBack(Delivery delivery, boolean isExpired) {
+    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
         throw unsupported(Feature.PREFETCH);
     }
 
     @Override
-    public List<Delivery> load(List<Delivery> loaded, SessionId session, int consumer) {
+    public List<ObservedDelivery> load(List<ObservedDelivery> loaded, SessionId session, int consumer) {
         throw unsupported(Feature.CONNECTION_CONSUMERS);
     }
 

@@ -5,7 +5,7 @@ import io.epona.server.cli.CliRun;
 import io.epona.testing.Ports;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.model.Violation;
+import io.epona.testing.model.ModelViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,6 +70,6 @@ final class ProcessBroker implements ModelBroker {
     public void close() {
         process.close();
         CliRun verify = CliRun.run("", "journal", "verify", data.toString());
-        Violation.unless(verify.exitCode() == 0, "journal verify fails", verify::toString);
+        ModelViolation.unless(verify.exitCode() == 0, "journal verify fails", verify::toString);
     }
 }

@@ -4,11 +4,11 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.Driver;
+import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.Restart;
-import io.epona.testing.model.Violation;
+import io.epona.testing.driver.RestartKind;
+import io.epona.testing.model.ModelViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs the model's operations through the real client against broker processes, which fail now and then. */
-public final class ProcessDriver implements Driver, FaultDriver {
+public final class ProcessDriver implements BrokerDriver, FaultDriver {
     /** All that needs neither control of the broker's clock and disk, nor of single frames. */
     public static final Set<Feature> FEATURES = EnumSet.complementOf(EnumSet.of(
             Feature.VIRTUAL_TIME,
@@ -91,7 +91,7 @@ public final class ProcessDriver implements Driver, FaultDriver {
 
     @Override
     public void checkHealth() {
-        Violation.unless(status("failedRequests") == 0, "request has failed", () -> "see the broker's log");
+        ModelViolation.unless(status("failedRequests") == 0, "request has failed", () -> "see the broker's log");
     }
 
     @Override
@@ -105,8 +105,8 @@ public final class ProcessDriver implements Driver, FaultDriver {
     }
 
     @Override
-    public void restart(Restart how, Set<Integer> lostClients) {
-        broker.restart(how == Restart.GRACEFUL);
+    public void restart(RestartKind how, Set<Integer> lostClients) {
+        broker.restart(how == RestartKind.GRACEFUL);
         awaitClients();
     }
 
@@ -164,7 +164,7 @@ public final class ProcessDriver implements Driver, FaultDriver {
         long deadlineNs = System.nanoTime() + DEADLINE_NS;
         while (status("journalBytes")
                 > 2 * status("journalNeededBytes") + SPARE_SEGMENTS * status("journalSegmentBytes")) {
-            Violation.unless(System.nanoTime() < deadlineNs, "log does not shrink", admin.rows("status", "")::toString);
+            ModelViolation.unless(System.nanoTime() < deadlineNs, "log does not shrink", admin.rows("status", "")::toString);
             LockSupport.parkNanos(PAUSE_NS);
         }
     }

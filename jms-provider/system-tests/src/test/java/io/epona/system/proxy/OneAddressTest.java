@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
-import io.epona.server.http.HttpRig;
+import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Ports;
 import jakarta.jms.JMSException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ class OneAddressTest {
     @Test
     void shouldRetryAFirstConnectionThatABalancerDrops() throws Exception {
         Path users = directory.resolve("users");
-        HttpRig.addUser(users, "ops", "admin");
+        HttpBrokerFixture.addUser(users, "ops", "admin");
         try (EponaBroker broker = EponaBroker.builder()
                         .inMemory()
                         .port(0)
@@ -42,7 +42,7 @@ class OneAddressTest {
                 DroppingBalancer first = new DroppingBalancer(broker.port(), DROPS);
                 DroppingBalancer second = new DroppingBalancer(broker.port(), DROPS)) {
             EponaAdmin.connect("epona://" + first.address() + ENDLESS).close();
-            EponaAdmin.connect("epona://" + second.address() + ENDLESS, "ops", HttpRig.PASSWORD)
+            EponaAdmin.connect("epona://" + second.address() + ENDLESS, "ops", HttpBrokerFixture.PASSWORD)
                     .close();
 
             assertEquals(List.of(DROPS + 1, DROPS + 1), List.of(first.acceptedCount(), second.acceptedCount()));

@@ -35,7 +35,7 @@ class ForgetCrashSystemTest {
     @ParameterizedTest
     @EnumSource
     void shouldReportAHeuristicOutcomeUntilItIsForgotten(When when) throws Exception {
-        try (TransferRig rig = new TransferRig(directory);
+        try (TransferFixture rig = new TransferFixture(directory);
                 XAConnection connection =
                         new EponaXAConnectionFactory(rig.proxy().uri()).createXAConnection()) {
             XAResource resource = prepareAndDecide(rig, connection);
@@ -54,15 +54,15 @@ class ForgetCrashSystemTest {
             assertForgotten(resource);
             killAndRestart(rig);
             assertForgotten(resource);
-            assertEquals(List.of("a"), rig.browse(Mover.OUT));
+            assertEquals(List.of("a"), rig.browse(XaMessageMover.OUT));
         }
     }
 
-    private static XAResource prepareAndDecide(TransferRig rig, XAConnection connection) throws Exception {
+    private static XAResource prepareAndDecide(TransferFixture rig, XAConnection connection) throws Exception {
         XASession session = connection.createXASession();
         XAResource resource = session.getXAResource();
         resource.start(XID, XAResource.TMNOFLAGS);
-        session.createProducer(session.createQueue(Mover.OUT)).send(session.createTextMessage("a"));
+        session.createProducer(session.createQueue(XaMessageMover.OUT)).send(session.createTextMessage("a"));
         resource.end(XID, XAResource.TMSUCCESS);
         resource.prepare(XID);
         CliRun operator = CliRun.run("", "tx", "commit", XID.toString(), "--url", rig.brokerUri());
@@ -70,13 +70,13 @@ class ForgetCrashSystemTest {
         return resource;
     }
 
-    private static void killAndRestart(TransferRig rig) throws Exception {
+    private static void killAndRestart(TransferFixture rig) throws Exception {
         rig.killBroker();
         rig.startBroker();
     }
 
     /** The outcome is reported to any caller, including a transaction manager that was killed. */
-    private static void assertReported(TransferRig rig) throws Exception {
+    private static void assertReported(TransferFixture rig) throws Exception {
         try (XAConnection other = new EponaXAConnectionFactory(rig.brokerUri()).createXAConnection()) {
             XAResource resource = other.createXASession().getXAResource();
             assertArrayEquals(new Object[] {XID}, resource.recover(SCAN));
@@ -86,8 +86,8 @@ class ForgetCrashSystemTest {
     }
 
     /** The request is repeated, and the broker no longer knows the forgotten branch. */
-    private static void forgetUnanswered(TransferRig rig, XAResource resource) throws Exception {
-        AnswerWatch watch = new AnswerWatch(Call.FORGET);
+    private static void forgetUnanswered(TransferFixture rig, XAResource resource) throws Exception {
+        ResponseDropper watch = new ResponseDropper(Call.FORGET);
         rig.proxy().rule(watch);
         // Uses a dedicated thread: the common pool, which reports process exits, may have only one.
         CompletableFuture<Integer> answer = CompletableFuture.supplyAsync(

@@ -71,7 +71,7 @@ class SampleSystemTest {
             String[] arguments = {
                 proxy.uri(), to.uri(), directory.resolve("log").toString()
             };
-            AnswerWatch watch = new AnswerWatch(Call.COMMIT);
+            ResponseDropper watch = new ResponseDropper(Call.COMMIT);
             proxy.rule(watch);
             runUntil(sample, arguments, watch::awaitAnswer);
             watch.release();

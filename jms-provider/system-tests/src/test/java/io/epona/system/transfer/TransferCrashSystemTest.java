@@ -77,7 +77,7 @@ class TransferCrashSystemTest {
     private static void fill(String uri) throws Exception {
         try (Connection connection = new EponaConnectionFactory(uri).createConnection();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
-            MessageProducer producer = session.createProducer(session.createQueue(Mover.IN));
+            MessageProducer producer = session.createProducer(session.createQueue(XaMessageMover.IN));
             for (int i = 0; i < MOVE_COUNT; i++) {
                 producer.send(session.createTextMessage(id(i)));
             }
@@ -124,8 +124,8 @@ class TransferCrashSystemTest {
                 XAResource resource = connection.createXASession().getXAResource();
                 assertEquals(0, resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN).length, seed);
                 Session session = connection.createSession();
-                List<String> moved = drain(session, Mover.OUT);
-                List<String> left = drain(session, Mover.IN);
+                List<String> moved = drain(session, XaMessageMover.OUT);
+                List<String> left = drain(session, XaMessageMover.IN);
                 assertEquals(rows, moved, seed);
                 TreeSet<String> all = new TreeSet<>(moved);
                 all.addAll(left);

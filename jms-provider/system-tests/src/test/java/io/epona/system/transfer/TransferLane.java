@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** One move for each of some points, at which the same victim is killed every time. */
 final class TransferLane {
-    private final TransferRig rig;
+    private final TransferFixture rig;
     private final TransferMatrixSystemTest.Victim victim;
     private final List<StopPoint> points;
     private final String name;
@@ -22,7 +22,7 @@ final class TransferLane {
 
     private int movedCount;
 
-    TransferLane(TransferRig rig, TransferMatrixSystemTest.Victim victim, List<StopPoint> points, String name) {
+    TransferLane(TransferFixture rig, TransferMatrixSystemTest.Victim victim, List<StopPoint> points, String name) {
         this.rig = rig;
         this.victim = victim;
         this.points = points;
@@ -47,7 +47,7 @@ final class TransferLane {
 
     private void moveAndKill(int number, StopPoint point, String what) throws Exception {
         boolean isUnanswered = point.when() == When.UNANSWERED;
-        AnswerWatch watch = new AnswerWatch(point.call());
+        ResponseDropper watch = new ResponseDropper(point.call());
         if (isUnanswered) {
             rig.proxy().rule(watch);
         }
@@ -65,7 +65,7 @@ final class TransferLane {
         finish(number, point, what);
     }
 
-    private void kill(AnswerWatch watch) {
+    private void kill(ResponseDropper watch) {
         if (victim.isMover()) {
             rig.killMover();
         }
@@ -103,10 +103,10 @@ final class TransferLane {
         rig.mover().writeLine("check " + number);
         String line = rig.mover().awaitLineFrom("rows " + number + " ");
         List<String> rows = line.isEmpty() ? List.of() : List.of(line.split(","));
-        List<String> moved = rig.browse(Mover.OUT);
+        List<String> moved = rig.browse(XaMessageMover.OUT);
         assertEquals(rows, moved, what);
         assertEquals(movedCount, moved.size(), what);
-        checkAll(moved, rig.browse(Mover.IN), what);
+        checkAll(moved, rig.browse(XaMessageMover.IN), what);
     }
 
     private void checkAll(List<String> moved, List<String> left, String what) {
@@ -128,7 +128,7 @@ final class TransferLane {
                 list.out().stream().noneMatch(line -> line.contains("PREPARED") || line.contains("HEURISTIC")),
                 () -> name + " listed=" + list.out());
         rig.killMover();
-        List<String> moved = rig.drain(Mover.OUT, movedCount);
-        checkAll(moved, rig.drain(Mover.IN, messageCount - movedCount), name);
+        List<String> moved = rig.drain(XaMessageMover.OUT, movedCount);
+        checkAll(moved, rig.drain(XaMessageMover.IN, messageCount - movedCount), name);
     }
 }

@@ -99,7 +99,7 @@ class TransferMatrixSystemTest {
             String name = "seed=" + SEED + " round=" + round + " victim=" + victim;
             System.out.println(name);
             Path place = Files.createDirectory(directory.resolve(victim + "-" + round));
-            try (TransferRig rig = new TransferRig(place)) {
+            try (TransferFixture rig = new TransferFixture(place)) {
                 new TransferLane(rig, victim, points, name).goThrough();
             }
         }

@@ -44,7 +44,7 @@ final class TransferProcess implements AutoCloseable {
     private static final int THREAD_COUNT = 3;
     private static final int IDLE_MS = 500;
     private static final int LIMIT_MS = 60_000;
-    private static final Mover.Ending COMMIT = new Mover.Ending(Side.BROKER, Call.COMMIT);
+    private static final XaMessageMover.Ending COMMIT = new XaMessageMover.Ending(Side.BROKER, Call.COMMIT);
     private static final StopPoint PREPARED = new StopPoint(Side.BROKER, Call.PREPARE, When.AFTER);
 
     private final JdbcDataSource database = new JdbcDataSource();
@@ -95,7 +95,7 @@ final class TransferProcess implements AutoCloseable {
     }
 
     private void moveWhatThereIs() throws Exception {
-        try (Mover mover = new Mover(broker, database, point -> {})) {
+        try (XaMessageMover mover = new XaMessageMover(broker, database, point -> {})) {
             boolean isMoving = true;
             while (isMoving) {
                 isMoving = mover.move(COMMIT, IDLE_MS) != null;
@@ -106,7 +106,7 @@ final class TransferProcess implements AutoCloseable {
     }
 
     private void serve() throws Exception {
-        try (Mover mover = new Mover(broker, database, this::onPoint)) {
+        try (XaMessageMover mover = new XaMessageMover(broker, database, this::onPoint)) {
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
                 String[] words = line.split(" ");
                 if (words[0].equals("move")) {
@@ -119,12 +119,12 @@ final class TransferProcess implements AutoCloseable {
         }
     }
 
-    private void move(Mover mover, String name, StopPoint point) throws Exception {
+    private void move(XaMessageMover mover, String name, StopPoint point) throws Exception {
         stop = point;
         stopName = name;
         String outcome = MOVED;
         try {
-            mover.move(new Mover.Ending(point.side(), point.call()), LIMIT_MS);
+            mover.move(new XaMessageMover.Ending(point.side(), point.call()), LIMIT_MS);
             if (point.call() == Call.ROLLBACK) {
                 outcome = "undone";
             }

@@ -9,10 +9,10 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.jms.branch.SessionBranches;
-import io.epona.jms.link.ClientLink;
+import io.epona.jms.branch.SessionXaBranches;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.Way;
+import io.epona.jms.link.ConnectTarget;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.scram.ScramVerifier;
@@ -102,14 +102,14 @@ class AdministratorsTest extends JmsTest {
     }
 
     private interface Decision {
-        void by(SessionBranches branches) throws Exception;
+        void by(SessionXaBranches branches) throws Exception;
     }
 
     private void decide(String user, Decision decision) throws Exception {
-        ClientLink link =
-                ClientLink.connect(new Way(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
+        ResumableConnection link =
+                ResumableConnection.connect(new ConnectTarget(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
         try {
-            link.introduce("");
+            link.handshake("");
             decision.by(link.openSession(false).branches());
         } finally {
             link.close();

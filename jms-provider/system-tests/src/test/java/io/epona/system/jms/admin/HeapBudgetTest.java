@@ -15,8 +15,8 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
-import io.epona.server.monitor.BrokerView;
-import io.epona.server.monitor.Finding;
+import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.server.monitor.HealthFinding;
 import io.epona.system.jms.JmsTest;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -117,13 +117,13 @@ class HeapBudgetTest extends JmsTest {
 
     private Map<String, Object> status() throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(vmUri())) {
-            return BrokerView.status(admin);
+            return BrokerStatusSnapshot.status(admin);
         }
     }
 
     private boolean isReported() throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
-            return Finding.in(BrokerView.of(admin)).stream()
+            return HealthFinding.in(BrokerStatusSnapshot.of(admin)).stream()
                     .anyMatch(finding ->
                             finding.subject().equals("heap") && finding.remedy().contains("limits.heap"));
         }

@@ -8,8 +8,8 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.Budgets;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.monitor.BrokerView;
-import io.epona.server.monitor.Finding;
+import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.server.monitor.HealthFinding;
 import io.epona.system.jms.JmsTest;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
@@ -55,14 +55,14 @@ class SocketBudgetTest extends JmsTest {
     @Test
     void shouldRejectConnectionsBeyondTheBudgetAndReportIt() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(vmUri())) {
-            for (int i = 0; i < BrokerView.number(BrokerView.status(admin), "socketBudget"); i++) {
+            for (int i = 0; i < BrokerStatusSnapshot.number(BrokerStatusSnapshot.status(admin), "socketBudget"); i++) {
                 open();
             }
 
             assertEquals(
                     "EPONA-1006",
                     assertThrows(ResourceAllocationException.class, this::open).getErrorCode());
-            assertTrue(Finding.in(BrokerView.of(admin)).stream()
+            assertTrue(HealthFinding.in(BrokerStatusSnapshot.of(admin)).stream()
                     .anyMatch(each -> each.subject().equals("open files")));
         }
     }

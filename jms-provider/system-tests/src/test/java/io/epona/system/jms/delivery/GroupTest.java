@@ -10,7 +10,7 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.system.jms.JmsTest;
-import io.epona.system.jms.ServerThreads;
+import io.epona.system.jms.TestServerSessionPool;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -167,7 +167,7 @@ class GroupTest extends JmsTest {
                 Session sending = connection.createSession();
                 Session one = connection.createSession();
                 Session two = connection.createSession();
-                ServerThreads pool = new ServerThreads(one, two)) {
+                TestServerSessionPool pool = new TestServerSessionPool(one, two)) {
             one.setMessageListener(listener);
             two.setMessageListener(listener);
             Queue queue = sending.createQueue("served");

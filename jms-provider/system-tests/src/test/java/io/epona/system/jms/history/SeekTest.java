@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.broker.inspect.ContentTally;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectReader;
-import io.epona.broker.offline.JournalCopy;
+import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.JournalDamage;
 import io.epona.journal.JournalInspection;
@@ -164,7 +164,7 @@ class SeekTest extends HistoryFixture {
     }
 
     private List<Integer> afterCrash(Path copy, long end) throws Exception {
-        try (JournalCopy output = new JournalCopy(copy.resolve("journal"), new ContentTally(), position -> {})) {
+        try (JournalRepairCopier output = new JournalRepairCopier(copy.resolve("journal"), new JournalContentSummary(), position -> {})) {
             read(view -> {
                 if (view.position() <= end) {
                     output.onRecord(view);

@@ -8,7 +8,7 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.Durability;
-import io.epona.server.monitor.BrokerView;
+import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.system.jms.SmallSegmentsTest;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -92,7 +92,7 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
     }
 
     long status(String field) throws JMSException {
-        return BrokerView.number(BrokerView.status(admin), field);
+        return BrokerStatusSnapshot.number(BrokerStatusSnapshot.status(admin), field);
     }
 
     void awaitStatus(String field, long least) throws JMSException {

@@ -9,7 +9,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.system.jms.JmsTest;
-import io.epona.system.jms.stress.Ledger.Outcome;
+import io.epona.system.jms.stress.StressLedger.Outcome;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSConsumer;
@@ -69,7 +69,7 @@ class ConcurrentCloseTest extends JmsTest {
         Random random = new Random(seed);
         Random faults = new Random(random.nextLong());
         Queue queue = new EponaQueue("stress" + seed);
-        Ledger ledger = new Ledger();
+        StressLedger ledger = new StressLedger();
         // Never closed: the threads must end with the last connection.
         EponaRuntime runtime = new EponaRuntime();
         try (FrameProxy proxy = new FrameProxy(URI.create(uri()).getPort())) {
@@ -77,7 +77,7 @@ class ConcurrentCloseTest extends JmsTest {
                 String url = proxy.uri() + "?prefetchMessages=" + PREFETCHES[random.nextInt(PREFETCHES.length)]
                         + "&connectionsPerSocket=" + (1 + random.nextInt(2));
                 ConnectionFactory factory = new EponaConnectionFactory(url).with(runtime);
-                new Round(factory, queue, ledger, () -> disconnect(proxy, faults)).run(random);
+                new CloseStressRound(factory, queue, ledger, () -> disconnect(proxy, faults)).run(random);
             }
         }
         drain(new EponaConnectionFactory(uri()).with(runtime), queue, ledger);
@@ -99,7 +99,7 @@ class ConcurrentCloseTest extends JmsTest {
         }
     }
 
-    private static void drain(ConnectionFactory factory, Queue queue, Ledger ledger) {
+    private static void drain(ConnectionFactory factory, Queue queue, StressLedger ledger) {
         try (JMSContext context = factory.createContext()) {
             JMSConsumer consumer = context.createConsumer(queue);
             Set<Integer> outstanding = ledger.outstanding();

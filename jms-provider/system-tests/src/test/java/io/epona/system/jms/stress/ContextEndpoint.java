@@ -8,12 +8,12 @@ import jakarta.jms.MessageListener;
 import jakarta.jms.Queue;
 
 /** The simplified API. Offers each object to the round for a concurrent close as soon as it exists. */
-final class ContextEndpoint implements Endpoint {
+final class ContextEndpoint implements StressEndpoint {
     private final JMSContext context;
     private final Queue queue;
     private final JMSConsumer consumer;
 
-    ContextEndpoint(JMSContext context, Round round) {
+    ContextEndpoint(JMSContext context, CloseStressRound round) {
         this.context = context;
         queue = round.queue();
         round.offerClose(context::close);

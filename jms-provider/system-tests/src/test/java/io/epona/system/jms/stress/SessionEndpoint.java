@@ -9,12 +9,12 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 
 /** The classic API. Offers each object to the round for a concurrent close as soon as it exists. */
-final class SessionEndpoint implements Endpoint {
+final class SessionEndpoint implements StressEndpoint {
     private final Session session;
     private final MessageProducer producer;
     private final MessageConsumer consumer;
 
-    SessionEndpoint(Session session, Round round) throws JMSException {
+    SessionEndpoint(Session session, CloseStressRound round) throws JMSException {
         this.session = session;
         round.offerClose(session::close);
         producer = session.createProducer(round.queue());

@@ -1,0 +1,344 @@
+package io.epona.cluster;
+
+import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.JournalHead;
+import io.epona.broker.replica.Place;
+import io.epona.broker.replica.ResyncException;
+import io.epona.cluster.files.PinnedFiles;
+import io.epona.cluster.log.SnapshotPolicy;
+import io.epona.cluster.log.RaftLogFiles;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's participation in its cluster, from its join until it stops or leaves to resync. One thread applies committed
+ * events to the {@link Agreement.Member}, which may block it, and restarts Aeron when needed. The methods are
+ * thread-safe.
+ */
+final class ClusterMembershipRunner implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterMembershipRunner.class);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RESTART_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long a node that has stepped down waits for the others to elect one of them. */
+    private static final long STEP_DOWN_LIMIT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final NodeContext context;
+    private final Agreement.Member member;
+    private final Runnable onElected;
+    private final ReplicaScrub scrub;
+    private final Thread thread = new Thread(this::run, "epona-agreement");
+    private final ChangeLogFilter obstacle = new ChangeLogFilter();
+    private SnapshotPolicy upkeep;
+    private long leadingTerm = AeronNode.NOT_LEADER;
+    private long syncedLogPosition;
+    private boolean hasStarted;
+
+    /** Null while Aeron is not running. */
+    private volatile AeronNode node;
+
+    private volatile long logPosition;
+    private volatile boolean isRestartDue;
+    private volatile boolean isStepDownDue;
+    private volatile boolean isSuspended;
+    private volatile boolean isClosing;
+    private volatile boolean isParked;
+    private volatile IOException failure;
+
+    /** @param logPosition how far the journal reaches, which its recovery has synced */
+    ClusterMembershipRunner(NodeContext context, Agreement.Member member, long logPosition, Runnable onElected) {
+        this.context = context;
+        this.member = member;
+        this.logPosition = logPosition;
+        this.onElected = onElected;
+        syncedLogPosition = logPosition;
+        scrub = new ReplicaScrub(context, this::status, member.scrubRate());
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    Agreement.Member member() {
+        return member;
+    }
+
+    ReplicaScrub scrub() {
+        return scrub;
+    }
+
+    /** How far the journal reaches in the Raft log. */
+    long logPosition() {
+        return logPosition;
+    }
+
+    boolean hasHistory() {
+        return logPosition > 0;
+    }
+
+    /** Empty while Aeron is not running. */
+    Optional<RaftStatus> status() {
+        AeronNode current = node;
+        return current == null || current.hasEnded() ? Optional.empty() : Optional.of(current.status());
+    }
+
+    /** Whether committed batches wait for the journal, so that the log stands still for a local reason. */
+    boolean isApplying() {
+        AeronNode current = node;
+        return current != null && !current.events().isEmpty();
+    }
+
+    /** Where the Raft thread is, for the log. */
+    List<StackTraceElement> raftStack() {
+        AeronNode current = node;
+        return current == null ? List.of() : current.stack();
+    }
+
+    void propose(Place place, byte[] batch) {
+        AeronNode current = node;
+        if (current != null) {
+            current.propose(place, batch);
+        }
+    }
+
+    /** The journal first, so that the Raft log reaches at least as far. */
+    PinnedFiles pin() throws IOException {
+        AeronNode current = node;
+        if (current == null) {
+            throw new IOException("node does not take part in the cluster");
+        }
+        PinnedFiles journal = PinnedFiles.of(member.pinJournal());
+        try {
+            return current.pin().and(journal);
+        } catch (IOException e) {
+            journal.release().getAsBoolean();
+            throw e;
+        }
+    }
+
+    void restart() {
+        isRestartDue = true;
+        LockSupport.unpark(thread);
+    }
+
+    void stepDown() {
+        if (status().filter(current -> current.role() == Role.LEADER).isPresent()) {
+            // The response to whoever has asked should leave first.
+            CompletableFuture.delayedExecutor(PAUSE_NS, TimeUnit.NANOSECONDS).execute(() -> {
+                isStepDownDue = true;
+                restart();
+            });
+        }
+    }
+
+    /** Keeps Aeron stopped, as for a full disk, or lets it run again. */
+    void suspend(boolean isToStop) {
+        isSuspended = isToStop;
+        LockSupport.unpark(thread);
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    void resync(ResyncException cause) {
+        context.directory().requireResync(cause);
+        LockSupport.unpark(thread);
+    }
+
+    /** Ends the node for good. */
+    void fail(IOException cause) {
+        failure = cause;
+        LockSupport.unpark(thread);
+    }
+
+    private boolean isStopping() {
+        return isClosing
+                || failure != null
+                || context.directory().resyncReason().isPresent();
+    }
+
+    private void run() {
+        Throwable fault = null;
+        try {
+            context.directory().remember(member.head().clusterId());
+            scrub.start();
+            while (!isStopping()) {
+                runAeron();
+            }
+            fault = failure;
+        } catch (ResyncException e) {
+            context.directory().requireResync(e);
+        } catch (Throwable e) {
+            fault = e;
+        }
+        scrub.close();
+        if (fault != null) {
+            member.onFailed(fault);
+        } else if (!isClosing) {
+            member.onLeft();
+        }
+    }
+
+    private void runAeron() throws IOException {
+        isRestartDue = false;
+        if (isSuspended || !startAeron()) {
+            LockSupport.parkNanos(RESTART_PAUSE_NS);
+            return;
+        }
+        AeronNode current = node;
+        try {
+            while (!isStopping() && !isRestartDue && !isSuspended && !current.hasEnded()) {
+                step(current);
+            }
+        } finally {
+            boolean isUnexpected = current.hasEnded();
+            node = null;
+            stopLeading();
+            current.close();
+            if (isUnexpected && current.fault() == null) {
+                LOGGER.warn(
+                        "Aeron has terminated, and is started again: directory={}",
+                        context.settings().directory());
+                LockSupport.parkNanos(RESTART_PAUSE_NS);
+            }
+        }
+        if (current.fault() != null) {
+            throw new IOException("Raft log cannot be applied: cause=" + current.fault(), current.fault());
+        }
+        awaitSuccessor();
+    }
+
+    private boolean startAeron() throws IOException {
+        JournalHead head = member.head();
+        ReplicaChecks.requireCommitted(head, context.peers().poll(ReplicaChecks.query(head)));
+        try {
+            RaftLogFiles.Recovered log =
+                    new RaftLogFiles(context.settings().directory()).recover(head.batchId(), logPosition);
+            if (!hasStarted
+                    && log.mtu() != 0
+                    && context.settings().network().mtu() != 0
+                    && log.mtu() != context.settings().mtu()) {
+                LOGGER.warn(
+                        "Raft log keeps the MTU that it was created with: mtu={} cluster.mtu={}",
+                        log.mtu(),
+                        context.settings().mtu());
+            }
+            upkeep = new SnapshotPolicy(
+                    context.settings().logLength(), context.settings().logFileLength(), log.snapshots());
+            AeronNode next = new AeronNode(context, log.extent(), this::wake);
+            next.start();
+            node = next;
+            hasStarted = true;
+            obstacle.end();
+            return true;
+        } catch (IOException e) {
+            if (!hasStarted
+                    && context.directory().usableSpace() >= context.settings().diskReserve()) {
+                throw e;
+            } else if (obstacle.isDue(String.valueOf(e.getMessage()))) {
+                LOGGER.warn("Aeron cannot start, and is tried again: cause={}", e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    private void awaitSuccessor() {
+        long startNs = System.nanoTime();
+        while (isStepDownDue
+                && !isStopping()
+                && System.nanoTime() - startNs < STEP_DOWN_LIMIT_NS
+                && PeerPoller.leader(context.peers().poll(NodeReport.Query.NONE)).isEmpty()) {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        isStepDownDue = false;
+    }
+
+    private void wake() {
+        if (isParked) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void step(AeronNode current) {
+        if (leadingTerm != current.leaderTerm()) {
+            stopLeading();
+        }
+        CommittedEventQueue.Event event = current.events().poll();
+        if (event instanceof CommittedEventQueue.Batch batch) {
+            apply(current, batch);
+        } else if (event instanceof CommittedEventQueue.Term term) {
+            begin(current, term);
+        } else if (event instanceof CommittedEventQueue.Snapshot snapshot) {
+            purge(current, snapshot.logPosition());
+        } else {
+            // The Raft thread reads this flag after each change, so one of both threads sees the other.
+            isParked = true;
+            boolean isDeposed = leadingTerm != AeronNode.NOT_LEADER && leadingTerm != current.leaderTerm();
+            if (current.events().isEmpty() && !isDeposed && !current.hasEnded()) {
+                LockSupport.parkNanos(RESTART_PAUSE_NS);
+            }
+            isParked = false;
+        }
+    }
+
+    private void begin(AeronNode current, CommittedEventQueue.Term term) {
+        boolean isLeader = term.number() == current.leaderTerm();
+        member.onTerm(term.number(), isLeader);
+        leadingTerm = isLeader ? term.number() : AeronNode.NOT_LEADER;
+        if (isLeader) {
+            onElected.run();
+        }
+    }
+
+    private void apply(AeronNode current, CommittedEventQueue.Batch batch) {
+        member.onBatch(batch.place(), new UnsafeBuffer(batch.bytes()), 0, batch.bytes().length, batch.logPosition());
+        // After a restart of Aeron the log is replayed from a snapshot.
+        logPosition = Math.max(logPosition, batch.logPosition());
+        if (leadingTerm != AeronNode.NOT_LEADER && upkeep.takeDue(logPosition)) {
+            current.takeSnapshot();
+        }
+    }
+
+    private void purge(AeronNode current, long snapshot) {
+        // First, since the sync that onSnapshot asks for takes a while.
+        syncedLogPosition = Math.max(syncedLogPosition, member.syncedLogPosition());
+        member.onSnapshot(snapshot);
+        upkeep.onSnapshot(snapshot);
+        logPosition = Math.max(logPosition, snapshot);
+        boolean isNeeded = context.peers().latest().stream()
+                        .anyMatch(peer ->
+                                peer.role() != Role.DISK_FULL && !peer.role().isHealthy())
+                && context.directory().usableSpace()
+                        > context.settings().logLength()
+                                + 2 * context.settings().diskReserve();
+        long unneeded = upkeep.unneededBefore(snapshot, syncedLogPosition, isNeeded);
+        if (unneeded >= 0) {
+            current.purgeBefore(unneeded);
+        }
+    }
+
+    private void stopLeading() {
+        if (leadingTerm != AeronNode.NOT_LEADER) {
+            LOGGER.info("node is no longer the leader: term={}", leadingTerm);
+            leadingTerm = AeronNode.NOT_LEADER;
+            member.onDeposed();
+        }
+    }
+
+    /** Blocks until its threads have ended. */
+    @Override
+    public void close() {
+        isClosing = true;
+        LockSupport.unpark(thread);
+        NodeThreads.join(thread);
+    }
+}

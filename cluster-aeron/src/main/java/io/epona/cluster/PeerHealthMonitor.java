@@ -1,0 +1,121 @@
+package io.epona.cluster;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.JournalHead;
+import io.epona.broker.store.EffectsFormat;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Polls the other members twice a second, on a thread of its own, and acts on what the Raft log does not carry. */
+final class PeerHealthMonitor implements AutoCloseable {
+    static final long INTERVAL_MS = 500;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerHealthMonitor.class);
+
+    private final NodeContext context;
+    private final Node node;
+    private final Supplier<Map<String, Integer>> settings;
+    private final Thread thread = NodeThreads.daemon("epona-cluster-watch", this::run);
+    private final DiskSpaceMonitor disk;
+    private final ReplicaChecks checks;
+    private final FormatVersionNegotiator formats;
+    private final ClusterWarnings warnings = new ClusterWarnings();
+    private final ChangeLogFilter trouble = new ChangeLogFilter();
+    private volatile NodeHealth health = NodeHealth.UNKNOWN;
+    private volatile String alarm = "";
+    private volatile boolean isClosed;
+
+    /** The node that is watched. Any thread. */
+    interface Node {
+        /** Empty while it waits for its admission or opens its journal. */
+        Optional<ClusterMembershipRunner> membership();
+
+        NodeReport report(NodeReport.Query query) throws IOException;
+
+        Optional<ClusterView> view();
+    }
+
+    /** @param settings for each key that must be the same on all nodes, a hash of its value */
+    PeerHealthMonitor(NodeContext context, Node node, Supplier<Map<String, Integer>> settings) {
+        this.context = context;
+        this.node = node;
+        this.settings = settings;
+        disk = new DiskSpaceMonitor(context);
+        checks = new ReplicaChecks(context);
+        formats = new FormatVersionNegotiator(context.settings());
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Starts the next round at once. */
+    void wake() {
+        LockSupport.unpark(thread);
+    }
+
+    NodeHealth health() {
+        return health;
+    }
+
+    /** See {@link ClusterView.Member#alarm}. */
+    String alarm() {
+        return alarm;
+    }
+
+    /** Why the cluster takes no more messages; empty if it does. */
+    String shortage() {
+        return disk.shortage();
+    }
+
+    private void run() {
+        while (!isClosed) {
+            try {
+                round();
+                trouble.end();
+            } catch (IOException | RuntimeException e) {
+                if (!isClosed && trouble.isDue(e.toString())) {
+                    LOGGER.warn("state of this node is not known: cause={}", e.toString());
+                }
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
+        }
+    }
+
+    private void round() throws IOException {
+        health = disk.measure(settings.get());
+        alarm = context.directory().alarm();
+        Optional<ClusterMembershipRunner> current = node.membership();
+        JournalHead head = current.map(membership -> membership.member().head()).orElse(JournalHead.START);
+        List<NodeReport> reports =
+                context.peers().poll(new NodeReport.Query(head.batchId().term(), disk.isSuspended()));
+        NodeReport own = node.report(NodeReport.Query.NONE);
+        ClusterView view = node.view().orElseThrow();
+        warnings.run(view, own, reports, context.peers().missing());
+        if (current.isEmpty() || !current.equals(node.membership()) || isClosed) {
+            return;
+        }
+        ClusterMembershipRunner membership = current.get();
+        if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsFormat.SUPPORTED) {
+            membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
+        }
+        disk.run(membership, own, reports);
+        checks.run(membership, head, reports, view);
+        context.directory().remember(head.clusterId());
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        wake();
+        NodeThreads.join(thread);
+    }
+}

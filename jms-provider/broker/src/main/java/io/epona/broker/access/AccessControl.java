@@ -1,0 +1,54 @@
+package io.epona.broker.access;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.users.Users;
+import io.epona.protocol.ErrorCode;
+import java.util.function.Consumer;
+
+/** Holds the current users and permissions, and the backoff for failed logins. Event loop only. */
+public final class AccessControl {
+    private final LoginFailureBackoff loginBackoff;
+    private Users users;
+    /** Null if the broker has no users file. */
+    private Consumer<Consumer<String>> reloader;
+
+    public AccessControl(Users users, LoginFailureBackoff loginBackoff) {
+        this.users = users;
+        this.loginBackoff = loginBackoff;
+    }
+
+    /** Whether permission rules are configured. */
+    public boolean hasPermissionRules() {
+        return users.hasRights();
+    }
+
+    public Users users() {
+        return users;
+    }
+
+    public LoginFailureBackoff loginBackoff() {
+        return loginBackoff;
+    }
+
+    /** Replaces the users and permissions. */
+    public void setUsers(Users newUsers) {
+        users = newUsers;
+    }
+
+    /** Sets the function that reloads users and permissions. */
+    public void setReloader(Consumer<Consumer<String>> newReloader) {
+        reloader = newReloader;
+    }
+
+    /**
+     * Starts a reload of users and permissions.
+     *
+     * @param onEnd called on any thread, with null on success and otherwise the error text
+     */
+    public void reload(Consumer<String> onEnd) throws RejectedException {
+        if (reloader == null) {
+            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "nothing to reload: broker has no users file");
+        }
+        reloader.accept(onEnd);
+    }
+}

@@ -1,0 +1,347 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.ExpiredMessageHandler;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryFilter;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueIterator;
+import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.session.ResponseSender;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.MessageRewriter;
+import io.epona.broker.store.RequeueEffects;
+import io.epona.broker.store.RequeuedMessages;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Purges, moves or reschedules the messages of a queue. Event loop only.
+ *
+ * <p>Each request processes a bounded number of messages in its own event loop task and returns a cursor, from which
+ * the client continues. A long queue therefore blocks no other client, and no state is kept between requests.
+ *
+ * <p>In-flight messages, including those locked by XA branches, are skipped and counted. Expired messages are left to
+ * {@link ExpiredMessageHandler}, which may have to dead-letter them.
+ */
+final class BulkMessageOperations {
+    /** The maximum number of pending requests, across all clients. */
+    private static final int PENDING_LIMIT = 1_000;
+
+    /** The maximum number of messages processed, and of bytes moved, by one request. */
+    private static final int MAX_MESSAGES = 1_000;
+
+    private static final long MAX_MOVED_BYTES = 1024 * 1024;
+
+    /** The polling interval while a queue awaits its consumers from before a restart. */
+    private static final long HOLDER_CHECK_MS = 20;
+
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final ProducerThrottle throttle;
+    private final BrokerEventLoop loop;
+    private final ResponseSender responses;
+    private final AdminResponseEncoder frames;
+    private final MessageRewriter rewriter = new MessageRewriter();
+    private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
+    private final ScanBudget budget = new ScanBudget();
+    private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
+    private final IntArrayList foundIndexes = new IntArrayList();
+    private final LongArrayList removed = new LongArrayList();
+    private final RequeuedMessages returned = new RequeuedMessages();
+    private int waitingCount;
+    private long skippedCount;
+    private boolean isScheduled;
+
+    BulkMessageOperations(
+            BrokerState state,
+            DeliveryScheduler deliveries,
+            ProducerThrottle throttle,
+            BrokerEventLoop loop,
+            ResponseSender responses,
+            AdminResponseEncoder frames) {
+        this.state = state;
+        this.deliveries = deliveries;
+        this.throttle = throttle;
+        this.loop = loop;
+        this.responses = responses;
+        this.frames = frames;
+    }
+
+    /** A cursor, see {@link QueueIterator}. A last message of 0 stands for all messages now in the queue. */
+    record BulkCursor(long lastMessage, int priority, long afterMessage) {}
+
+    /**
+     * A request to purge, move or reschedule.
+     *
+     * @param target the queue to move to; null if the messages are not moved
+     * @param isForced whether to proceed before the consumers from before a restart have resumed
+     * @param dueMs the new delivery time of delayed messages; 0 for now, negative to remove them
+     */
+    record BulkRequest(
+            long request,
+            int limit,
+            BulkCursor cursor,
+            String queue,
+            String selector,
+            String target,
+            boolean isForced,
+            long dueMs) {
+        /** Marks a request that is not about delayed messages. */
+        static final long NO_TIME = Long.MAX_VALUE;
+
+        boolean isOfDelayed() {
+            return dueMs != NO_TIME;
+        }
+    }
+
+    /** @param skipped the number of matching messages skipped because they are in flight */
+    record BulkResult(long handled, long skipped) {}
+
+    MessageQueue requireQueue(String name) throws RejectedException {
+        MessageQueue queue = state.destinations().findQueue(name);
+        if (queue == null) {
+            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
+        }
+        return queue;
+    }
+
+    /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
+    void sweep(BrokerConnection connection, BulkRequest sweep) throws RejectedException {
+        MessageSelector selector = responses.failureGuard().get(connection, () -> SelectorTextParser.parse(sweep.selector()));
+        MessageQueue queue = requireQueue(sweep.queue());
+        if (sweep.target() != null && requireQueue(sweep.target()) == queue) {
+            throw new RejectedException(
+                    ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + sweep.queue());
+        }
+        if (pending.size() + waitingCount >= PENDING_LIMIT) {
+            throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
+        }
+        long last = sweep.cursor().lastMessage() == 0
+                ? state.publisher().lastNumber()
+                : sweep.cursor().lastMessage();
+        QueueIterator walk = new QueueIterator(
+                queue, last, sweep.cursor().priority(), sweep.cursor().afterMessage());
+        int generation = connection.generation();
+        responses.whenDurable(() -> {
+            enqueue(queue, sweep.isForced(), () -> {
+                // A client that has resumed meanwhile has resent the request.
+                if (connection.generation() == generation && connection.peer() != null) {
+                    step(connection, sweep, queue, walk, selector, last);
+                }
+            });
+        });
+    }
+
+    /** After a restart, a client that has not resumed yet may hold a message, and moving it would duplicate it. */
+    private void enqueue(MessageQueue queue, boolean isForced, Runnable work) {
+        if (!isForced && !queue.awaitedHolders().isEmpty() && !queue.isDiscarded()) {
+            waitingCount++;
+            loop.schedule(HOLDER_CHECK_MS, () -> {
+                waitingCount--;
+                enqueue(queue, false, work);
+            });
+        } else {
+            pending.add(work);
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (!isScheduled && !pending.isEmpty()) {
+            isScheduled = true;
+            loop.schedule(0, this::next);
+        }
+    }
+
+    private void next() {
+        isScheduled = false;
+        pending.remove().run();
+        schedule();
+    }
+
+    private void step(
+            BrokerConnection connection, BulkRequest sweep, MessageQueue queue, QueueIterator walk, MessageSelector selector, long last) {
+        try {
+            requireStillThere(queue);
+            int limit = Math.min(MAX_MESSAGES, sweep.limit());
+            responses.failureGuard()
+                    .check(connection, () -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
+            if (sweep.isOfDelayed()) {
+                amendHistory(queue, sweep.dueMs() < 0 ? HistoryMetadata.CANCELLED : sweep.dueMs());
+            }
+            if (sweep.isOfDelayed() && sweep.dueMs() >= 0) {
+                reschedule(queue, sweep.dueMs());
+            } else if (sweep.target() == null) {
+                remove(queue);
+            } else {
+                move(queue, sweep.target());
+            }
+            if (!sweep.isOfDelayed() || sweep.dueMs() < 0) {
+                deliveries.statistics().onTaken(queue, foundChunks.size());
+            }
+        } catch (RejectedException e) {
+            responses.reject(connection, sweep.request(), e);
+            return;
+        }
+        BulkResult outcome = new BulkResult(foundChunks.size(), skippedCount);
+        if (outcome.handled() > 0) {
+            audit(connection, sweep, outcome.handled());
+        }
+        BulkCursor place = new BulkCursor(last, Math.max(0, walk.priority()), walk.number());
+        boolean isComplete = walk.isAtEnd();
+        responses.whenDurable(connection, peer -> frames.handled(peer, sweep.request(), outcome, place, isComplete));
+    }
+
+    private static void audit(BrokerConnection connection, BulkRequest sweep, long count) {
+        PermissionScope queue = PermissionScope.queue(sweep.queue());
+        if (sweep.isOfDelayed()) {
+            String verb = sweep.dueMs() < 0 ? "cancelled" : "rescheduled";
+            connection.permissions().audit(verb, "destination", queue, "messages", count);
+            return;
+        }
+        if (sweep.target() == null) {
+            connection.permissions().audit("purged", "destination", queue, "messages", count);
+        } else {
+            connection
+                    .permissions()
+                    .audit("moved", "destination", queue, "target", PermissionScope.queue(sweep.target()), "messages", count);
+        }
+    }
+
+    /** The queue may have been deleted while the request waited. */
+    private static void requireStillThere(MessageQueue queue) throws RejectedException {
+        if (queue.isDiscarded()) {
+            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + queue.name());
+        }
+    }
+
+    /** Collects the messages first, because the queue must not change during iteration. */
+    private void find(QueueIterator walk, MessageSelector selector, int limit, boolean isMove, boolean isOfDelayed) {
+        foundChunks.clear();
+        foundIndexes.clear();
+        skippedCount = 0;
+        long bytes = 0;
+        QueueEntryFilter filter = deliveries.filter(selector);
+        budget.refill(1);
+        while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && walk.next(budget)) {
+            QueueEntryChunk chunk = walk.chunk();
+            int index = walk.index();
+            if (filter != null) {
+                if (!filter.mayMatch(chunk, index, budget)) {
+                    continue;
+                }
+                budget.chargeMessage(chunk.length(index), filter.cost());
+            }
+            if (matches(chunk, index, filter)
+                    && (!isOfDelayed || chunk.dueMs(index) != 0)
+                    && (!isMove || deliveries.reader().intact(chunk, index) != null)) {
+                foundChunks.add(chunk);
+                foundIndexes.addInt(index);
+                bytes += isMove ? chunk.length(index) : 0;
+            }
+        }
+    }
+
+    private boolean matches(QueueEntryChunk chunk, int index, QueueEntryFilter filter) {
+        boolean isInFlight = chunk.isInFlight(index);
+        if (!isInFlight && deliveries.isExpired(chunk, index) || filter != null && !filter.matches(chunk, index)) {
+            return false;
+        }
+        skippedCount += isInFlight ? 1 : 0;
+        return !isInFlight;
+    }
+
+    /** Writes to the same group of records as the reschedule or removal. */
+    private void amendHistory(MessageQueue queue, long dueMs) {
+        LongArrayList numbers = new LongArrayList();
+        for (int i = 0; i < foundChunks.size(); i++) {
+            if (isPersistent(queue, foundChunks.get(i), foundIndexes.getInt(i))) {
+                numbers.addLong(foundChunks.get(i).number(foundIndexes.getInt(i)));
+            }
+        }
+        state.history().onRescheduled(numbers, dueMs);
+    }
+
+    private static boolean isPersistent(MessageQueue queue, QueueEntryChunk chunk, int index) {
+        return queue.isDurable() && chunk.position(index) >= 0 && !QueueEntryAttributes.isSpilled(chunk.traits(index));
+    }
+
+    /** The journal records this like requeued messages that await redelivery. */
+    private void reschedule(MessageQueue queue, long dueMs) {
+        returned.clear();
+        for (int i = 0; i < foundChunks.size(); i++) {
+            QueueEntryChunk chunk = foundChunks.get(i);
+            int index = foundIndexes.getInt(i);
+            if (isPersistent(queue, chunk, index)) {
+                returned.add(chunk.number(index), chunk.deliveryCount(index), dueMs);
+            }
+            QueueEntryScheduler.moveTo(queue, chunk, index, dueMs);
+        }
+        new RequeueEffects(state.effects()).messagesRescheduled(queue.number(), returned);
+        deliveries.schedule(queue);
+    }
+
+    private void remove(MessageQueue queue) {
+        removed.clear();
+        for (int i = 0; i < foundChunks.size(); i++) {
+            QueueEntryChunk chunk = foundChunks.get(i);
+            int index = foundIndexes.getInt(i);
+            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "removed");
+            deliveries.remove(queue, chunk, index, removed);
+        }
+        if (!removed.isEmpty()) {
+            state.effects().messagesRemoved(queue.number(), removed, true);
+        }
+    }
+
+    /**
+     * The add and the removal form one group of records, so after a crash each message is in exactly one of the queues.
+     */
+    private void move(MessageQueue queue, String targetName) throws RejectedException {
+        long length = 0;
+        for (int i = 0; i < foundChunks.size(); i++) {
+            length += foundChunks.get(i).length(foundIndexes.getInt(i));
+        }
+        if (throttle.isDiskFull() || !throttle.hasRoomFor(length)) {
+            throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+        }
+        requireQueue(targetName);
+        SendTarget target = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
+        for (int i = 0; i < foundChunks.size(); i++) {
+            QueueEntryChunk chunk = foundChunks.get(i);
+            int index = foundIndexes.getInt(i);
+            boolean wasInJournal = chunk.position(index) >= 0;
+            StoredMessage original = deliveries.reader().intact(chunk, index);
+            if (original == null) {
+                // The message was damaged after it was collected, and is left to the quarantine.
+                continue;
+            }
+            StoredMessage moved = rewriter.toQueue(original, targetName, chunk.dueMs(index));
+            state.publisher().publish(target, moved, null, null, !wasInJournal);
+            removed.clear();
+            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
+            deliveries.remove(queue, chunk, index, removed);
+            if (!removed.isEmpty()) {
+                state.effects().messagesRemoved(queue.number(), removed, true);
+            }
+        }
+    }
+}

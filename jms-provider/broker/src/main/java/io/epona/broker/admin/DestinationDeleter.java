@@ -1,0 +1,83 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+
+/**
+ * Deletes queues and topics. Deleting a destination in use requires force: its messages are dropped, even those in
+ * flight, and its consumers' clients reconnect. Event loop only.
+ */
+final class DestinationDeleter {
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final ConnectionRegistry connections;
+
+    DestinationDeleter(BrokerState state, DeliveryScheduler deliveries, ConnectionRegistry connections) {
+        this.state = state;
+        this.deliveries = deliveries;
+        this.connections = connections;
+    }
+
+    /** @return how many messages were dropped */
+    long deleteQueue(MessageQueue queue, boolean isForced) throws RejectedException {
+        long preparedCount = state.branches().countPreparedFor(queue, state.publisher());
+        if (!isForced && (preparedCount > 0 || !isUnused(queue))) {
+            throw new RejectedException(
+                    ErrorCode.DESTINATION_IN_USE,
+                    "queue is in use: name=" + queue.name() + " consumers=" + queue.consumerCount() + " messages="
+                            + queue.messageCount() + " inFlight=" + queue.lockedCount() + " prepared=" + preparedCount);
+        }
+        long count = empty(queue);
+        state.history().onDeleted(true, queue.name(), state.publisher().takeNumber());
+        state.destinations().deleteQueue(queue);
+        return count;
+    }
+
+    /** After a restart, clients that have not resumed yet may still hold messages. */
+    private static boolean isUnused(MessageQueue queue) {
+        return queue.isIdle()
+                && queue.messageCount() == 0
+                && queue.awaitedHolders().isEmpty();
+    }
+
+    private long empty(MessageQueue queue) {
+        connections.dropConsumers(queue);
+        long count = queue.messageCount();
+        deliveries.discard(queue);
+        return count;
+    }
+
+    /** @return how many messages were dropped, in all of its subscriptions */
+    long deleteTopic(Topic topic, boolean isForced) throws RejectedException {
+        if (!isForced && !state.destinations().ownSubscriptions(topic).isEmpty()) {
+            throw new RejectedException(
+                    ErrorCode.DESTINATION_IN_USE,
+                    "topic has subscriptions: name=" + topic.name() + " subscriptions="
+                            + state.destinations().ownSubscriptions(topic).size());
+        }
+        long count = 0;
+        List<DurableSubscription> durable = state.destinations().subscriptions().stream()
+                .filter(subscription -> subscription.topic() == topic)
+                .toList();
+        for (DurableSubscription subscription : durable) {
+            count += empty(subscription.queue());
+            state.destinations().deleteSubscription(subscription);
+        }
+        // Non-durable subscriptions end with their consumers.
+        for (MessageQueue queue : state.destinations().ownSubscriptions(topic)) {
+            count += queue.messageCount();
+            connections.dropConsumers(queue);
+        }
+        state.history().onDeleted(false, topic.name(), state.publisher().takeNumber());
+        state.destinations().deleteTopic(topic);
+        deliveries.statistics().forgetTopic(topic.name());
+        return count;
+    }
+}

@@ -1,0 +1,149 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.index.IndexedLog;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.past.JournalMessageScanner;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.report.PagedSearchCache;
+import io.epona.broker.report.Report;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.MessageRecord;
+import io.epona.broker.users.PermissionScope;
+import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reports the messages in the log, consumed or not. The argument has four space-separated parts: a destination or
+ * {@code *}, start and end time in milliseconds, and a selector. Each page reads a bounded part of the log.
+ */
+final class MessageHistoryReport implements Report {
+    private static final List<String> COLUMNS = List.of(
+            "messageId", "destination", "cameMs", "state", "bytes", "priority", "timestampMs", "type", "correlationId");
+    private static final int PIECE_LENGTH = 512 * 1024;
+    private static final int WORDS = 4;
+
+    private final MessagePublisher publisher;
+    private final IndexedLog log;
+    private final HistoryMetadata history;
+    private final boolean isDurable;
+    private final PagedSearchCache<Search> searches = new PagedSearchCache<>();
+    private final EncodedMessage encoded = new EncodedMessage();
+
+    /** @param isDurable whether there is a log on disk */
+    MessageHistoryReport(MessagePublisher publisher, IndexedLog log, HistoryMetadata history, boolean isDurable) {
+        this.history = history;
+        this.publisher = publisher;
+        this.log = log;
+        this.isDurable = isDurable;
+    }
+
+    /** @param destination null for all destinations */
+    private record Search(PermissionScope destination, long last, MessageSelector selector, JournalMessageScanner past) {}
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+        Search search = after == 0 ? begin(about) : searches.take(after);
+        if (search == null || search.past().isLost()) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
+        }
+        try {
+            search.past().refill(PIECE_LENGTH);
+            while (!page.isFull() && search.past().next(search.last())) {
+                add(page, search);
+            }
+        } catch (JournalFailedException e) {
+            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
+        }
+        if (!search.past().isAtEnd()) {
+            page.continueAfter(searches.keep(search));
+        }
+    }
+
+    private Search begin(String about) throws RejectedException {
+        if (!isDurable) {
+            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+        }
+        String[] words = about.split(" ", WORDS);
+        try {
+            PermissionScope destination = words[0].equals("*") ? null : PermissionScope.parse(words[0]);
+            long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words[1])));
+            long to = TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words[2]));
+            MessageSelector selector = SelectorTextParser.parse(words.length < WORDS ? "" : words[WORDS - 1]);
+            JournalMessageScanner past = new JournalMessageScanner(log, history, after, log.queryFor(selector)).includeCopies(after);
+            return new Search(destination, to == 0 ? Long.MAX_VALUE : to, selector, past);
+        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+            throw new RejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "expected a destination or *, two times in ms and a selector: about=\"" + about + '"');
+        }
+    }
+
+    private void add(ReportPageBuilder page, Search search) {
+        MessageRecord message = search.past().message();
+        MessageSelector selector = search.selector();
+        if (selector != null && !selector.matches(message.buffer(), message.offset(), message.length())) {
+            return;
+        }
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        String name = encoded.text(MessagePart.DESTINATION);
+        PermissionScope destination = encoded.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
+        boolean isMeant = (search.destination() == null || search.destination().equals(destination))
+                && page.viewer().mayReadMessages(destination);
+        String state = isMeant ? state(search.past(), message) : null;
+        if (state != null) {
+            page.add(
+                    encoded.text(MessagePart.MESSAGE_ID),
+                    destination.toString(),
+                    TimeUnit.MICROSECONDS.toMillis(search.past().found()),
+                    state,
+                    (long) message.length(),
+                    (long) encoded.priority(),
+                    encoded.timestampMs(),
+                    encoded.text(MessagePart.TYPE),
+                    encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID));
+        }
+    }
+
+    /**
+     * Returns the message's state in the queue or subscription that lags most; null if the scan will meet the message
+     * again.
+     */
+    private String state(JournalMessageScanner past, MessageRecord message) {
+        String[] state = {"gone"};
+        boolean[] comesAgain = {false};
+        StoredMessage stored = new StoredMessage(message.buffer(), message.offset(), message.length());
+        for (MessageQueue queue : publisher.queuesOf(stored)) {
+            queue.visit(past.found(), encoded.priority(), (chunk, index) -> {
+                comesAgain[0] |= past.isRepeatedAt(chunk.position(index));
+                if (chunk.dueMs(index) != 0) {
+                    state[0] = "delayed";
+                } else if (!chunk.isInFlight(index)) {
+                    state[0] = "waiting";
+                } else if (state[0].equals("gone")) {
+                    state[0] = "inFlight";
+                }
+            });
+        }
+        return comesAgain[0] ? null : state[0];
+    }
+}

@@ -1,0 +1,57 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.index.IndexedLog;
+import io.epona.broker.report.PagedSearchCache;
+import io.epona.broker.report.Report;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+
+/** Reports the lifecycle of one message, as far as the log records it. Each page reads a bounded part of the log. */
+final class MessageTraceReport implements Report {
+    private static final List<String> COLUMNS = List.of("timeMs", "event", "destination", "detail");
+    private static final int PIECE_LENGTH = 512 * 1024;
+
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+    private final IndexedLog log;
+    private final boolean isDurable;
+    private final PagedSearchCache<MessageTracer> searches = new PagedSearchCache<>();
+
+    /** @param isDurable whether there is a log on disk */
+    MessageTraceReport(DestinationRegistry destinations, DeliveryScheduler deliveries, IndexedLog log, boolean isDurable) {
+        this.destinations = destinations;
+        this.deliveries = deliveries;
+        this.log = log;
+        this.isDurable = isDurable;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+        if (!isDurable) {
+            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+        }
+        MessageTracer trace = after == 0 ? new MessageTracer(log, destinations, deliveries, about) : searches.take(after);
+        if (trace == null || trace.isLost()) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);
+        }
+        try {
+            trace.read(PIECE_LENGTH, page);
+        } catch (JournalFailedException e) {
+            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
+        }
+        if (!trace.isAtEnd()) {
+            page.continueAfter(searches.keep(trace));
+        }
+    }
+}

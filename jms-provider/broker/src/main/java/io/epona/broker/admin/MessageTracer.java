@@ -1,0 +1,275 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.DeliveryTrace;
+import io.epona.broker.delivery.DeliveryTrace.DeliveryTraceEntry;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.effects.MessageAddedDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessagesRemovedDecoder;
+import io.epona.broker.effects.MessagesReturnedDecoder;
+import io.epona.broker.effects.PendingAddedDecoder;
+import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.index.IndexedLog;
+import io.epona.broker.index.LogPins;
+import io.epona.broker.index.IndexedLogScan;
+import io.epona.broker.index.LogReadBudget;
+import io.epona.broker.index.IndexQuery;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.selector.PropertyReader;
+import io.epona.broker.store.MessageRecord;
+import io.epona.broker.users.PermissionScope;
+import io.epona.journal.RecordView;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * Traces one message through the log, including its copies, which share its id. Interleaves the delivery events that
+ * the broker keeps in memory. Event loop only.
+ */
+final class MessageTracer {
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+    private final byte[] id;
+    private final IndexedLog log;
+    private final LogPins.Pin pin;
+    private final long end;
+    private final LogReadBudget budget = new LogReadBudget();
+    private final RecordView record = new RecordView();
+    private final MessageRecord message = new MessageRecord();
+    private final EncodedMessage encoded = new EncodedMessage();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final PropertyReader cause = new PropertyReader("JMS_Epona_DeadLetterCause");
+    private final PropertyReader replayed = new PropertyReader("JMS_Epona_Replayed");
+    /** The message numbers of the message and its copies. */
+    private final LongHashSet numbers = new LongHashSet();
+    /** The message's index in each uncommitted large transaction, by transaction number. */
+    private final Map<Long, Long> places = new HashMap<>();
+    /** The in-memory delivery events that have not been reported yet. */
+    private final ArrayDeque<DeliveryTraceEntry> deliveryEvents = new ArrayDeque<>();
+    /** The latest in-memory event for each queue. */
+    private final Map<QueueName, DeliveryTraceEntry> lastEventByQueue = new HashMap<>();
+
+    private final Queue<Row> rows = new ArrayDeque<>();
+    private boolean isReplayed;
+    private IndexQuery query;
+    private IndexedLogScan walk;
+    /** The destination to which a large transaction sent the message. */
+    private PermissionScope sentTo;
+
+    /** @param scope whose permissions apply; null if the row names no destination */
+    private record Row(long timeMs, String event, PermissionScope scope, String destination, String detail) {}
+
+    MessageTracer(IndexedLog log, DestinationRegistry destinations, DeliveryScheduler deliveries, String messageId) {
+        this.log = log;
+        this.destinations = destinations;
+        this.deliveries = deliveries;
+        this.id = messageId.getBytes(StandardCharsets.UTF_8);
+        this.end = log.journal().durablePosition();
+        this.query = IndexQuery.messageId(messageId);
+        this.pin = log.pins().newPin();
+        this.walk = pin.walk(log.journal().oldestPosition(), end, query);
+    }
+
+    boolean isAtEnd() {
+        return walk.isAtEnd() && rows.isEmpty() && deliveryEvents.isEmpty();
+    }
+
+    boolean isLost() {
+        return !walk.isAtEnd() && walk.position() < log.journal().oldestPosition();
+    }
+
+    /** Reads up to this many bytes of log, and adds the message's events to the page. */
+    void read(int length, ReportPageBuilder page) {
+        budget.refill(length);
+        while (!page.isFull() && !isAtEnd()) {
+            if (!rows.isEmpty()) {
+                Row row = rows.remove();
+                if (row.scope() == null || page.viewer().mayTrace(row.scope())) {
+                    page.add(row.timeMs(), row.event(), row.destination(), row.detail());
+                }
+            } else if (walk.next(record, budget)) {
+                add();
+            } else if (walk.isAtEnd()) {
+                emitDeliveryEvents(Long.MAX_VALUE);
+            } else {
+                break;
+            }
+        }
+        if (walk.isAtEnd()) {
+            pin.release();
+        } else {
+            pin.renew(walk.position());
+        }
+    }
+
+    /** Starts tracing a message number; returns false if it is already traced. */
+    private boolean follow(long number) {
+        boolean isNew = numbers.add(number);
+        if (isNew) {
+            List<DeliveryTraceEntry> all = new ArrayList<>(deliveryEvents);
+            all.addAll(deliveries.statistics().trace().of(number));
+            all.sort(Comparator.comparingLong(DeliveryTraceEntry::position));
+            deliveryEvents.clear();
+            deliveryEvents.addAll(all);
+            query = query.orNumber(number);
+            walk = pin.walk(walk.position(), end, query);
+        }
+        return isNew;
+    }
+
+    /** Emits the in-memory events that occurred up to the given log position. */
+    private void emitDeliveryEvents(long position) {
+        while (!deliveryEvents.isEmpty() && deliveryEvents.peek().position() <= position) {
+            DeliveryTraceEntry memory = deliveryEvents.remove();
+            DeliveryTrace.DeliveryTraceEvent event = memory.event();
+            lastEventByQueue.put(event.queue(), memory);
+            if (event.name().equals(DeliveryTrace.DELIVERED)) {
+                rows.add(new Row(
+                        memory.timeMs(), event.name(), scope(event.queue()), name(event.queue()), event.detail()));
+            }
+        }
+    }
+
+    private void add() {
+        switch (record.type()) {
+            case MessagesRemovedDecoder.TEMPLATE_ID -> addRemoved();
+            case MessagesReturnedDecoder.TEMPLATE_ID -> addReturned();
+            case PendingCommittedDecoder.TEMPLATE_ID -> addCommitted();
+            default -> {
+                if (message.wrap(record) && isTracedMessage()) {
+                    addStored();
+                }
+            }
+        }
+    }
+
+    private boolean isTracedMessage() {
+        return encoded.wrap(message.buffer(), message.offset(), message.length()) && encoded.has(MessagePart.MESSAGE_ID, id);
+    }
+
+    private void addStored() {
+        if (record.type() == PendingAddedDecoder.TEMPLATE_ID) {
+            places.put(message.transaction(), message.number());
+            sentTo = destination();
+            emit("sent", destination(), "in a transaction, not visible yet");
+        } else if (follow(message.number())) {
+            String givenUp = cause.valueOf(encoded);
+            if (givenUp != null) {
+                emit("deadLettered", destination(), "cause=" + givenUp);
+            } else if (replayed.valueOf(encoded) != null) {
+                emit("replayed", destination(), "");
+            } else if (numbers.size() > 1) {
+                emit("moved", destination(), "");
+            } else if (record.type() == MessageAddedDecoder.TEMPLATE_ID) {
+                emit("stored", destination(), encoded.isDelayed() ? "due=" + time(encoded.dueMs()) : "");
+            } else {
+                emit("kept", destination(), "sent before the start of the retained log");
+            }
+        } else if (!isReplayed && replayed.valueOf(encoded) != null) {
+            // A subscription's copy keeps the number.
+            emit("replayed", destination(), "");
+        }
+        isReplayed |= replayed.valueOf(encoded) != null;
+    }
+
+    private PermissionScope destination() {
+        String name = encoded.text(MessagePart.DESTINATION);
+        return encoded.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
+    }
+
+    private static String time(long ms) {
+        return Instant.ofEpochMilli(ms).toString();
+    }
+
+    private void addCommitted() {
+        PendingCommittedDecoder effect =
+                new PendingCommittedDecoder().wrapAndApplyHeader(record.buffer(), record.offset(), header);
+        Long place = places.remove(effect.transaction());
+        if (place != null) {
+            follow(effect.shift() + place);
+            emit("stored", sentTo, "", "its transaction was committed");
+        }
+    }
+
+    private void addRemoved() {
+        MessagesRemovedDecoder effect =
+                new MessagesRemovedDecoder().wrapAndApplyHeader(record.buffer(), record.offset(), header);
+        int queue = (int) effect.queue();
+        for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
+            if (numbers.contains(removed.number())) {
+                emitDeliveryEvents(record.position());
+                emit("left", queue, reason(destinations.queueByNumber(queue)));
+            }
+        }
+    }
+
+    /**
+     * Returns why the message left the queue.
+     *
+     * @param queue null if it was deleted
+     */
+    private String reason(MessageQueue queue) {
+        DeliveryTraceEntry memory = queue == null ? null : lastEventByQueue.get(queue.fullName());
+        if (memory != null) {
+            boolean wasDelivered = memory.event().name().equals(DeliveryTrace.DELIVERED);
+            return wasDelivered ? "acknowledged" : memory.event().name();
+        }
+        String reasons = "acknowledged, expired, moved or removed";
+        boolean isRemembered = queue == null || deliveries.isTraced(queue);
+        return isRemembered
+                ? reasons + "; the delivery trace is no longer available"
+                : reasons + "; for more: epona destinations set "
+                        + queue.fullName().uri() + " trace=on";
+    }
+
+    private void addReturned() {
+        MessagesReturnedDecoder effect =
+                new MessagesReturnedDecoder().wrapAndApplyHeader(record.buffer(), record.offset(), header);
+        int queue = (int) effect.queue();
+        for (MessagesReturnedDecoder.MessagesDecoder returned : effect.messages()) {
+            if (numbers.contains(returned.number())) {
+                String due = returned.dueMs() == 0 ? "" : " due=" + time(returned.dueMs());
+                emit("returned", queue, "deliveries=" + returned.deliveryCount() + due);
+            }
+        }
+    }
+
+    private static PermissionScope scope(QueueName queue) {
+        return queue.isTopic() ? PermissionScope.topic(queue.destination()) : PermissionScope.queue(queue.destination());
+    }
+
+    private static String name(QueueName queue) {
+        return queue.uri() + (queue.subscription().isEmpty() ? "" : " " + queue.subscription());
+    }
+
+    private void emit(String event, int number, String detail) {
+        MessageQueue queue = destinations.queueByNumber(number);
+        emit(
+                event,
+                queue == null ? null : scope(queue.fullName()),
+                queue == null ? "" : name(queue.fullName()),
+                detail);
+    }
+
+    private void emit(String event, PermissionScope destination, String detail) {
+        emit(event, destination, destination.toString(), detail);
+    }
+
+    private void emit(String event, PermissionScope scope, String destination, String detail) {
+        emitDeliveryEvents(record.position());
+        rows.add(new Row(record.timestampMs(), event, scope, destination, detail));
+    }
+}

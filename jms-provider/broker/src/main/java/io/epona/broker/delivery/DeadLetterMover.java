@@ -1,0 +1,179 @@
+package io.epona.broker.delivery;
+
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.destination.DeadLetterRoutes;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.MessageRewriter;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves messages to the dead-letter or expiry queue that their policy names. The copy and the removal are one record
+ * group, so a crash leaves the message in exactly one of the two queues.
+ */
+public final class DeadLetterMover {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DeadLetterMover.class);
+
+    private final DestinationPolicies policies;
+    private final DeadLetterRoutes routes;
+    private final DestinationRegistry destinations;
+    private final MessagePublisher publisher;
+    private final MessageRemover removal;
+    private final ProducerThrottle throttle;
+    private final DeliveryStatistics traffic;
+    private final QueuedMessageReader reader;
+    private final MessageRewriter rewriter = new MessageRewriter();
+    private final EncodedMessage encoded = new EncodedMessage();
+    private final LongArrayList removed = new LongArrayList();
+
+    public DeadLetterMover(
+            DestinationPolicies policies,
+            DestinationRegistry destinations,
+            MessagePublisher publisher,
+            MessageRemover removal,
+            ProducerThrottle throttle,
+            DeliveryStatistics traffic,
+            QueuedMessageReader reader) {
+        this.policies = policies;
+        this.routes = new DeadLetterRoutes(policies);
+        this.destinations = destinations;
+        this.publisher = publisher;
+        this.removal = removal;
+        this.throttle = throttle;
+        this.traffic = traffic;
+        this.reader = reader;
+    }
+
+    /** Why a message is dead-lettered. */
+    enum DeadLetterCause {
+        MAX_DELIVERIES("maxDeliveries"),
+        EXPIRED("expired"),
+        /** The destination has reached a limit. */
+        LIMIT("limit");
+
+        private final String label;
+
+        DeadLetterCause(String label) {
+            this.label = label;
+        }
+
+        /** The value of the dead letter's {@code JMS_Epona_DeadLetterCause} property. */
+        String label() {
+            return label;
+        }
+    }
+
+    /** The result of an attempt to dead-letter a message. */
+    enum DeadLetterOutcome {
+        MOVED,
+        /** No queue is configured: the caller must remove the message. */
+        TO_BE_DROPPED,
+        /** The message stays: there is no room for it now, or it is corrupt and will be quarantined. */
+        TO_BE_KEPT
+    }
+
+    DeliveryPolicy policy(MessageQueue queue) {
+        return policies.policy(queue.fullName());
+    }
+
+    DeadLetterRoutes routes() {
+        return routes;
+    }
+
+    /** Dead-letters a message that has expired or reached its delivery limit. No consumer may still hold it. */
+    DeadLetterOutcome deadLetter(MessageQueue queue, QueueEntryChunk chunk, int index, DeadLetterCause cause, long nowMs) {
+        String target = cause == DeadLetterCause.EXPIRED
+                ? routes.expiryQueue(queue.fullName())
+                : routes.deadLetterQueue(queue.fullName());
+        return deadLetter(queue, chunk, index, target, cause, nowMs);
+    }
+
+    /** Moves a message that exceeds a limit to another queue; false if there is no room for it now. */
+    boolean evict(MessageQueue queue, QueueEntryChunk chunk, int index, String target, long nowMs) {
+        assert !target.isEmpty() : "a limit never discards by dead-lettering";
+        return deadLetter(queue, chunk, index, target, DeadLetterCause.LIMIT, nowMs) == DeadLetterOutcome.MOVED;
+    }
+
+    private DeadLetterOutcome deadLetter(MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
+        long number = chunk.number(index);
+        long logEnd = traffic.trace().logEnd();
+        DeadLetterOutcome outcome = target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
+        if (outcome != DeadLetterOutcome.TO_BE_KEPT) {
+            traffic.trace().onLeft(queue, number, cause.label(), logEnd);
+            traffic.onDeadLettered(queue, cause);
+        }
+        return outcome;
+    }
+
+    private DeadLetterOutcome tryMove(MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
+        if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
+            return DeadLetterOutcome.TO_BE_KEPT;
+        }
+        if (destinations.findQueue(target) == null
+                && !throttle.heap().tryCharge(HeapBudget.Use.DRAINING, HeapSizes.ofDestination(target))) {
+            return DeadLetterOutcome.TO_BE_KEPT;
+        }
+        try {
+            MessageQueue to = destinations.deadLetterQueue(target);
+            if (!reader.read(chunk, index)) {
+                return DeadLetterOutcome.TO_BE_KEPT;
+            }
+            move(queue, chunk, index, to, properties(cause, nowMs));
+            return DeadLetterOutcome.MOVED;
+        } catch (RejectedException e) {
+            LOGGER.warn("message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
+            return DeadLetterOutcome.TO_BE_KEPT;
+        }
+    }
+
+    private static Map<String, Object> properties(DeadLetterCause cause, long nowMs) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put("JMS_Epona_DeadLetterCause", cause.label);
+        properties.put("JMS_Epona_DeadLetterTime", nowMs);
+        return properties;
+    }
+
+    /** Moves the message that the reader points at. */
+    private void move(
+            MessageQueue queue, QueueEntryChunk chunk, int index, MessageQueue target, Map<String, Object> properties) {
+        StoredMessage message = reader.current();
+        describe(queue, chunk, index, message, properties);
+        StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
+        publisher.store(List.of(target), copy, null, !MessageRemover.isRecorded(queue, chunk, index));
+        removed.clear();
+        removal.remove(queue, chunk, index, removed);
+        removal.record(queue, removed, true);
+    }
+
+    private void describe(
+            MessageQueue queue, QueueEntryChunk chunk, int index, StoredMessage message, Map<String, Object> properties) {
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        long expirationMs = encoded.expirationMs();
+        String scheme = encoded.isForQueue() ? "queue://" : "topic://";
+        properties.put("JMS_Epona_OriginalDestination", scheme + encoded.text(MessagePart.DESTINATION));
+        properties.put("JMS_Epona_DeliveryCount", chunk.deliveryCount(index));
+        if (expirationMs != 0) {
+            properties.put("JMS_Epona_OriginalExpiration", expirationMs);
+        }
+        if (!queue.fullName().clientId().isEmpty()) {
+            properties.put("JMS_Epona_OriginalClientId", queue.fullName().clientId());
+        }
+        if (!queue.fullName().subscription().isEmpty()) {
+            properties.put("JMS_Epona_OriginalSubscription", queue.fullName().subscription());
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.epona.broker.delivery;
+
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.store.DamageReports;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.MessageRecord;
+import io.epona.broker.store.BrokerMessageEncoder;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.RecordView;
+import io.epona.journal.segment.RecordFormat;
+import io.epona.protocol.MessageChecksum;
+import java.util.Arrays;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/**
+ * Reads and verifies queued messages from the journal or memory. The reader points at one message at a time, until the
+ * journal is next used. Corruption is reported for quarantine and never thrown.
+ */
+public final class QueuedMessageReader {
+    /** The most that a record adds to its message: 14 bytes for each of 65,534 queues, and the fixed fields. */
+    private static final int MAX_RECORD_OVERHEAD = 1024 * 1024;
+    /** A generous estimate of what precedes the message in a record for a few queues. */
+    private static final int USUAL_RECORD_OVERHEAD = 256;
+
+    private final Journal journal;
+    private final InMemoryMessageStore memory;
+    private final DamageReports damage;
+    private final RecordView record = new RecordView();
+    private final MessageRecord stored = new MessageRecord();
+    private final NioBuffer content = new NioBuffer();
+    private long position;
+    private DirectBuffer buffer;
+    private int offset;
+    private int length;
+    private int checksum;
+    private boolean isPersistent;
+
+    public QueuedMessageReader(Journal journal, MessageStorage stores) {
+        this.journal = journal;
+        this.memory = stores.memory();
+        this.damage = stores.damage();
+    }
+
+    /**
+     * Points at the message of an entry.
+     *
+     * @return false if the message is corrupt. It is then reported, and the reader points at a placeholder
+     */
+    boolean read(QueueEntryChunk chunk, int index) {
+        if (find(chunk.position(index)) && MessageChecksum.matches(checksum, buffer, offset, length)) {
+            return true;
+        }
+        damage.report(chunk, index);
+        pointAt(placeholder(MessageQueue.of(chunk).fullName()));
+        return false;
+    }
+
+    /** Points at a message that was just verified. The journal must not have been used since. */
+    void readAgain(QueueEntryChunk chunk, int index) {
+        if (position != chunk.position(index)) {
+            read(chunk, index);
+        }
+    }
+
+    /** Returns false if the record is corrupt. */
+    private boolean find(long newPosition) {
+        position = newPosition;
+        if (position < 0) {
+            isPersistent = false;
+            pointAt(memory.message(~position, content));
+            return true;
+        }
+        try {
+            journal.read(position, record);
+        } catch (JournalFailedException e) {
+            if (e.isDamage()) {
+                return false;
+            }
+            throw e;
+        }
+        if (!stored.wrap(record)) {
+            throw new IllegalStateException("record is not a message: position=" + position + " type=" + record.type());
+        }
+        isPersistent = !stored.isSpilled();
+        pointAt(stored.stored());
+        return true;
+    }
+
+    /**
+     * Well-formed, so that its headers can be read, but with a wrong checksum, so that no copy passes as the original.
+     */
+    private static StoredMessage placeholder(QueueName queue) {
+        StoredMessage empty = new BrokerMessageEncoder()
+                .encode(new BrokerMessageEncoder.MessageContent(!queue.isTopic(), queue.destination(), "", Map.of(), ""), 0);
+        return new StoredMessage(empty.buffer(), empty.offset(), empty.length(), empty.checksumToKeep() == 1 ? 2 : 1);
+    }
+
+    /** Reads a message for its headers. A corrupt one yields a placeholder without id and properties. */
+    public StoredMessage stored(QueueEntryChunk chunk, int index) {
+        read(chunk, index);
+        return current();
+    }
+
+    /** Reads a message for copying; null if it is corrupt. */
+    public StoredMessage intact(QueueEntryChunk chunk, int index) {
+        return read(chunk, index) ? current() : null;
+    }
+
+    /** Reads a message of a large transaction, which is in no queue yet; null if it is corrupt. */
+    public StoredMessage pending(QueueEntryChunk chunk, int index) {
+        if (find(chunk.position(index)) && current().isIntact()) {
+            return current();
+        }
+        damage.report(chunk.position(index));
+        return null;
+    }
+
+    /** Quarantines the bytes of a corrupt message of a large transaction, which no queue will refer to. */
+    public void quarantinePending(QueueEntryChunk chunk, int index) {
+        damage.report(new DamageReports.Orphan(chunk.position(index), salvage(chunk, index)));
+    }
+
+    /** Returns a message's bytes without verification, or its whole record if the message cannot be located in it. */
+    public byte[] salvage(QueueEntryChunk chunk, int index) {
+        if (find(chunk.position(index))) {
+            return current().bytes();
+        }
+        // The message is the last part of the record body, after its length field.
+        int messageLength = chunk.length(index);
+        content.wrap(
+                Arrays.copyOf(journal.readUnchecked(position, RecordFormat.HEADER_LENGTH), RecordFormat.HEADER_LENGTH));
+        long start = (long) RecordFormat.HEADER_LENGTH + RecordFormat.bodyLength(content, 0) - messageLength;
+        if (start > RecordFormat.HEADER_LENGTH && start < MAX_RECORD_OVERHEAD) {
+            byte[] bytes = journal.readUnchecked(position, (int) start + messageLength);
+            content.wrap(bytes);
+            if (bytes.length == start + messageLength && content.getInt((int) start - Integer.BYTES) == messageLength) {
+                return Arrays.copyOfRange(bytes, (int) start, bytes.length);
+            }
+        }
+        return journal.readUnchecked(position, messageLength + USUAL_RECORD_OVERHEAD);
+    }
+
+    StoredMessage current() {
+        return new StoredMessage(buffer, offset, length, checksum);
+    }
+
+    /** Points at a copy instead of the message that was read. */
+    void pointAt(StoredMessage message) {
+        if (buffer != message.buffer()) {
+            // Skipping a redundant store avoids the GC write barrier.
+            buffer = message.buffer();
+        }
+        offset = message.offset();
+        length = message.length();
+        checksum = message.checksum();
+    }
+
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    public int offset() {
+        return offset;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** The checksum to send with the message. */
+    public int checksum() {
+        return current().checksumToKeep();
+    }
+
+    /** Whether the message survives a restart. */
+    public boolean isPersistent() {
+        return isPersistent;
+    }
+}

@@ -1,0 +1,60 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.agent.HeapBudget.Tally;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueHeapEstimator;
+import io.epona.broker.queue.QueueName;
+
+/** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */
+public final class DestinationHeapEstimator {
+    /** Size of a subscription's entries in a topic's lists, which it may have joined through a wildcard. */
+    private static final int MEMBERSHIP = 24;
+
+    private DestinationHeapEstimator() {}
+
+    /** Temporary destinations and non-durable subscriptions are charged as client state; their backlogs are not. */
+    public static void count(DestinationRegistry destinations, Tally tally) {
+        for (MessageQueue queue : destinations.queues()) {
+            tally.add(HeapSizes.ofDestination(queue.name()));
+            countBacklog(queue, tally);
+        }
+        for (Topic topic : destinations.topics()) {
+            tally.add(HeapSizes.ofDestination(topic.name())
+                    + (long) MEMBERSHIP * topic.subscriptions().size());
+            countSubscriptions(topic, tally);
+        }
+        destinations.temporaries().forEach(temporary -> {
+            tally.addClient(HeapSizes.ofDestination(temporary.name()));
+            if (temporary.isQueue()) {
+                countBacklog(temporary.queue(), tally);
+            } else {
+                countSubscriptions(temporary.topic(), tally);
+            }
+        });
+    }
+
+    private static void countSubscriptions(Topic topic, Tally tally) {
+        for (MessageQueue subscription : topic.ownSubscriptions()) {
+            QueueName name = subscription.fullName();
+            SubscriptionFilter admission = topic.admissions().getOrDefault(subscription, SubscriptionFilter.ALL);
+            long bytes = HeapSizes.ofDestination(name.subscription())
+                    + HeapSizes.ofName(name.clientId())
+                    + HeapSizes.ofSelector(SelectorTextParser.text(admission.selector()));
+            if (subscription.isDurable()) {
+                tally.add(bytes);
+            } else {
+                tally.addClient(bytes);
+            }
+            countBacklog(subscription, tally);
+        }
+    }
+
+    private static void countBacklog(MessageQueue queue, Tally tally) {
+        QueueHeapEstimator.count(queue, tally::add);
+        BacklogIndex index = BacklogIndex.of(queue);
+        if (index != null) {
+            index.count(tally);
+        }
+    }
+}

@@ -1,0 +1,385 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournaledState;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The registry of queues, topics and durable subscriptions: looks them up, creates and deletes them. Destinations are
+ * created on first use unless auto-creation is disabled. Event loop only.
+ */
+public final class DestinationRegistry {
+    private static final int NO_NUMBER = 0;
+
+    private final EffectWriter effects;
+    private final Consumer<MessageQueue> onWork;
+    private final ChunkDeadlineHeap deadlines;
+    private final DestinationPolicies policies;
+    private final SendTargetRegistry targets;
+    private final boolean isAutoCreated;
+    private final Map<String, MessageQueue> queues = new HashMap<>();
+    private final TopicRegistry topics = new TopicRegistry();
+    private final Map<SubscriptionKey, DurableSubscription> subscriptions = new HashMap<>();
+    private final Int2ObjectHashMap<MessageQueue> queuesByNumber = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<Topic> topicsByNumber = new Int2ObjectHashMap<>();
+    private final DestinationRecords records;
+    private final TemporaryDestinations temporaries =
+            new TemporaryDestinations(name -> newVolatileQueue(QueueName.ofQueue(name)));
+
+    private int lastNumber = NO_NUMBER;
+
+    /** @param isAutoCreated whether a missing queue or topic is created on first use */
+    public DestinationRegistry(
+            EffectWriter effects,
+            Consumer<MessageQueue> onWork,
+            ChunkDeadlineHeap deadlines,
+            DestinationPolicies policies,
+            SendTargetRegistry targets,
+            boolean isAutoCreated) {
+        this.effects = effects;
+        this.isAutoCreated = isAutoCreated;
+        this.onWork = onWork;
+        this.deadlines = deadlines;
+        this.policies = policies;
+        this.targets = targets;
+        this.records = new DestinationRecords(policies, queues, queuesByNumber, topics, subscriptions);
+    }
+
+    private MessageQueue newQueue(int number, QueueName name) {
+        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines);
+        targets.backlogs().index(queue);
+        return queue;
+    }
+
+    /** The journal records of the destinations, for checkpoints and compaction. */
+    public JournaledState records() {
+        return records;
+    }
+
+    public SendTargetRegistry targets() {
+        return targets;
+    }
+
+    public TemporaryDestinations temporaries() {
+        return temporaries;
+    }
+
+    public MessageQueue queue(String name, DestinationAuthorizer requester) throws RejectedException {
+        if (TemporaryDestinations.isTemporary(name)) {
+            return temporaries.require(name, true).queue();
+        }
+        if (!queues.containsKey(name)) {
+            checkCreation(name, true, requester);
+        }
+        return createQueue(name);
+    }
+
+    public Topic topic(String name, DestinationAuthorizer requester) throws RejectedException {
+        if (TemporaryDestinations.isTemporary(name)) {
+            return temporaries.require(name, false).topic();
+        }
+        Topic topic = topics.get(name);
+        if (topic == null) {
+            // A wildcard only matches existing topics, so subscribing to it needs no creation check.
+            DestinationNameValidator.check(name);
+            if (!NamePattern.isPattern(name)) {
+                checkCreation(name, false, requester);
+            }
+            topic = createTopic(name);
+        }
+        return topic;
+    }
+
+    /** Returns the topic, creating it if necessary even if auto-creation is disabled. */
+    public Topic createTopic(String name) throws RejectedException {
+        Topic topic = topics.get(name);
+        if (topic == null) {
+            DestinationNameValidator.check(name);
+            topic = restoreTopic(lastNumber + 1, name, 0);
+            records.record(topic, effects);
+        }
+        return topic;
+    }
+
+    /** Returns the dead-letter queue, creating it if necessary even if auto-creation is disabled. */
+    public MessageQueue deadLetterQueue(String name) throws RejectedException {
+        DeadLetterRoutes.checkName(name);
+        return createQueue(name);
+    }
+
+    /** Returns the queue, creating it if necessary even if auto-creation is disabled. */
+    public MessageQueue createQueue(String name) throws RejectedException {
+        MessageQueue queue = queues.get(name);
+        if (queue == null) {
+            DestinationNameValidator.check(name);
+            queue = restoreQueue(lastNumber + 1, name, 0);
+            records.record(queue, effects);
+        }
+        return queue;
+    }
+
+    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer requester) throws RejectedException {
+        DestinationNameValidator.check(name);
+        if (!isAutoCreated) {
+            String kind = isQueue ? "queue" : "topic";
+            throw new RejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "no such " + kind + ", and auto-creation is disabled: " + kind + "=" + name
+                            + " setting=destinations.autoCreate");
+        }
+        requester.checkCreation(name, isQueue);
+    }
+
+    public SendTarget target(String name, boolean isQueue, DestinationAuthorizer requester) throws RejectedException {
+        if (TemporaryDestinations.isTemporary(name)) {
+            return temporaries.require(name, isQueue).target();
+        }
+        SendTarget target = targets.find(name, isQueue);
+        if (target == null) {
+            if (!isQueue && NamePattern.isPattern(name)) {
+                throw new RejectedException(
+                        ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + name);
+            }
+            target = isQueue ? targets.of(queue(name, requester)) : targets.of(topic(name, requester));
+        }
+        return target;
+    }
+
+    /** The queue of this name, or the subscriptions to the topic of this name; empty if it does not exist. */
+    public List<MessageQueue> queuesOf(String name, boolean isQueue) {
+        if (TemporaryDestinations.isTemporary(name)) {
+            OwnedTemporaryDestination temporary = temporaries.find(name, isQueue);
+            return temporary == null ? List.of() : temporary.queues();
+        }
+        if (isQueue) {
+            MessageQueue queue = queues.get(name);
+            return queue == null ? List.of() : List.of(queue);
+        }
+        return topics.subscriptions(name);
+    }
+
+    /** The durable subscription, null if there is none. */
+    public DurableSubscription subscription(SubscriptionKey key) {
+        return subscriptions.get(key);
+    }
+
+    public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition terms) throws RejectedException {
+        DestinationNameValidator.check(key.name());
+        topics.checkRoom(terms.topic());
+        DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, terms, 0);
+        records.record(subscription, effects);
+        return subscription;
+    }
+
+    public DestinationProperties properties(String name, boolean isTopic) {
+        return policies.properties(name, isTopic);
+    }
+
+    public void setProperties(MessageQueue queue, DestinationProperties properties) {
+        policies.set(queue.name(), false, properties);
+        targets.applyPolicies(targets.of(queue));
+        onWork.accept(queue);
+        effects.propertiesSet(queue.number(), properties.values());
+    }
+
+    public void setProperties(Topic topic, DestinationProperties properties) {
+        policies.set(topic.name(), true, properties);
+        if (!topic.isPattern()) {
+            targets.applyPolicies(targets.of(topic));
+        }
+        topic.ownSubscriptions().forEach(onWork);
+        effects.propertiesSet(topic.number(), properties.values());
+    }
+
+    /**
+     * Restores a destination's properties. Those of a destination that is not known yet are skipped: compaction has
+     * copied its creation record to a later position, followed by its properties.
+     */
+    public void restoreProperties(int number, DestinationProperties properties) {
+        MessageQueue queue = queuesByNumber.get(number);
+        Topic topic = topicsByNumber.get(number);
+        if (queue != null) {
+            policies.set(queue.name(), false, properties);
+        } else if (topic != null) {
+            policies.set(topic.name(), true, properties);
+        }
+    }
+
+    public int lastNumber() {
+        return lastNumber;
+    }
+
+    /** Ensures that new queues, topics and subscriptions get greater numbers than this one. */
+    public void resumeAfter(int number) {
+        lastNumber = Math.max(lastNumber, number);
+    }
+
+    public void deleteSubscription(DurableSubscription subscription) {
+        forgetSubscription(subscription);
+        effects.subscriptionDeleted(subscription.queue().number());
+    }
+
+    private void forgetSubscription(DurableSubscription subscription) {
+        subscriptions.remove(subscription.key());
+        queuesByNumber.remove(subscription.queue().number());
+        records.forget(subscription.queue().number());
+        subscription.topic().remove(subscription.queue());
+    }
+
+    /** Creates a queue that is not journaled, for a temporary destination or a non-durable subscription. */
+    public MessageQueue newVolatileQueue(QueueName name) {
+        return newQueue(NO_NUMBER, name);
+    }
+
+    /** Restores a queue or, if it is already known, updates the position of its creation record. */
+    public MessageQueue restoreQueue(int number, String name, long position) {
+        registerNumber(number, position);
+        MessageQueue known = queuesByNumber.get(number);
+        if (known != null) {
+            return known;
+        }
+        MessageQueue queue = newQueue(number, QueueName.ofQueue(name));
+        queues.put(name, queue);
+        queuesByNumber.put(number, queue);
+        return queue;
+    }
+
+    public Topic restoreTopic(int number, String name, long position) {
+        registerNumber(number, position);
+        Topic known = topicsByNumber.get(number);
+        if (known != null) {
+            return known;
+        }
+        Topic topic = new Topic(number, name);
+        topics.add(topic);
+        topicsByNumber.put(number, topic);
+        return topic;
+    }
+
+    public DurableSubscription restoreSubscription(int number, SubscriptionKey key, SubscriptionDefinition terms, long position) {
+        registerNumber(number, position);
+        DurableSubscription known = subscriptions.get(key);
+        if (known != null && known.queue().number() == number) {
+            return known;
+        }
+        QueueName name = QueueName.ofSubscription(terms.topic().name(), key.clientId(), key.name());
+        MessageQueue queue = newQueue(number, name);
+        DurableSubscription subscription = new DurableSubscription(key, terms, queue);
+        terms.topic().add(queue, subscription.admission());
+        subscriptions.put(key, subscription);
+        queuesByNumber.put(number, queue);
+        return subscription;
+    }
+
+    private void registerNumber(int number, long position) {
+        resumeAfter(number);
+        records.setPosition(number, position);
+    }
+
+    public void restoreSubscriptionDeletion(int number) {
+        subscriptions.values().stream()
+                .filter(subscription -> subscription.queue().number() == number)
+                .findFirst()
+                .ifPresent(this::forgetSubscription);
+    }
+
+    /** Deletes a queue. It must have no consumers, and all references to its messages must have been released. */
+    public void deleteQueue(MessageQueue queue) {
+        assert queue.consumerCount() == 0 : "queue has consumers";
+        forgetQueue(queue);
+        effects.destinationDeleted(queue.number());
+    }
+
+    /** Deletes a topic, which must have no subscriptions. */
+    public void deleteTopic(Topic topic) {
+        assert topics.ownSubscriptions(topic).isEmpty() : "topic has subscriptions";
+        forgetTopic(topic);
+        effects.destinationDeleted(topic.number());
+    }
+
+    private void forgetQueue(MessageQueue queue) {
+        if (queues.remove(queue.name(), queue)) {
+            policies.set(queue.name(), false, DestinationProperties.NONE);
+        }
+        targets.remove(queue.name(), true);
+        queuesByNumber.remove(queue.number());
+        records.forget(queue.number());
+        queue.retire();
+    }
+
+    private void forgetTopic(Topic topic) {
+        topics.remove(topic);
+        policies.set(topic.name(), true, DestinationProperties.NONE);
+        targets.remove(topic.name(), false);
+        topicsByNumber.remove(topic.number());
+        records.forget(topic.number());
+    }
+
+    public void restoreDestinationDeletion(int number) {
+        MessageQueue queue = queuesByNumber.get(number);
+        Topic topic = topicsByNumber.get(number);
+        if (queue != null) {
+            forgetQueue(queue);
+        } else if (topic != null) {
+            forgetTopic(topic);
+        }
+    }
+
+    public Collection<MessageQueue> queues() {
+        return queues.values();
+    }
+
+    public Collection<Topic> topics() {
+        return topics.all();
+    }
+
+    /** The topic's direct subscriptions, without matching wildcard subscriptions. */
+    public List<MessageQueue> ownSubscriptions(Topic topic) {
+        return topics.ownSubscriptions(topic);
+    }
+
+    public Collection<DurableSubscription> subscriptions() {
+        return subscriptions.values();
+    }
+
+    /** The queue of this name, null if there is none. */
+    public MessageQueue findQueue(String name) {
+        return queues.get(name);
+    }
+
+    /** The topic of this name, null if there is none. */
+    public Topic findTopic(String name) {
+        return topics.get(name);
+    }
+
+    /** The queue with this number, or null if it has been deleted. */
+    public MessageQueue queueByNumber(int number) {
+        return queuesByNumber.get(number);
+    }
+
+    public Topic topicByNumber(int number) {
+        return topicsByNumber.get(number);
+    }
+
+    /** All queues that survive a restart. */
+    public Iterable<MessageQueue> durableQueues() {
+        return queuesByNumber.values();
+    }
+
+    /** A snapshot of {@link #durableQueues}. */
+    public List<MessageQueue> durableQueuesSnapshot() {
+        return List.copyOf(queuesByNumber.values());
+    }
+}

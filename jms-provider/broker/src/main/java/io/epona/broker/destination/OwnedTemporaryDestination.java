@@ -1,0 +1,66 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.queue.MessageQueue;
+import java.util.List;
+
+/** A temporary queue or topic, which is deleted when the connection that created it closes. */
+public final class OwnedTemporaryDestination {
+    private final String name;
+    private final MessageQueue queue;
+    private final Topic topic;
+    private final SendTarget target;
+    private SenderIdentity owner;
+
+    OwnedTemporaryDestination(MessageQueue queue) {
+        this.name = queue.name();
+        this.queue = queue;
+        this.topic = null;
+        this.target = SendTarget.of(queue);
+    }
+
+    OwnedTemporaryDestination(Topic topic) {
+        this.name = topic.name();
+        this.queue = null;
+        this.topic = topic;
+        this.target = SendTarget.of(topic);
+    }
+
+    String name() {
+        return name;
+    }
+
+    public boolean isQueue() {
+        return queue != null;
+    }
+
+    /** Null if it is a topic. */
+    public MessageQueue queue() {
+        return queue;
+    }
+
+    /** Null if it is a queue. */
+    Topic topic() {
+        return topic;
+    }
+
+    public SendTarget target() {
+        return target;
+    }
+
+    List<MessageQueue> queues() {
+        return isQueue() ? List.of(queue) : topic.subscriptions();
+    }
+
+    /** The connection that created it; null until that connection has resumed after a restart. */
+    SenderIdentity owner() {
+        return owner;
+    }
+
+    void setOwner(SenderIdentity newOwner) {
+        owner = newOwner;
+    }
+
+    public boolean hasConsumers() {
+        return isQueue() ? queue.consumerCount() > 0 : !topic.subscriptions().isEmpty();
+    }
+}

@@ -1,0 +1,50 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.selector.SelectorSyntaxException;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import java.nio.charset.StandardCharsets;
+
+/** Parses the selector text received from clients or read from the journal. */
+public final class SelectorTextParser {
+    private SelectorTextParser() {}
+
+    /** @return null for an empty text, which selects all messages */
+    public static MessageSelector parse(String text) throws RejectedException {
+        if (text.isEmpty()) {
+            return null;
+        }
+        // Malformed UTF-8 in the frame has grown during decoding.
+        int length = text.getBytes(StandardCharsets.UTF_8).length;
+        if (length > Protocol.MAX_SELECTOR_LENGTH) {
+            throw new RejectedException(
+                    ErrorCode.INVALID_SELECTOR,
+                    "selector too long: length=" + length + " limit=" + Protocol.MAX_SELECTOR_LENGTH);
+        }
+        try {
+            return MessageSelector.parse(text);
+        } catch (SelectorSyntaxException e) {
+            throw new RejectedException(ErrorCode.INVALID_SELECTOR, e.getMessage());
+        }
+    }
+
+    /**
+     * Parses the selector of a recovered subscription.
+     *
+     * @throws IllegalStateException if this version does not accept it
+     */
+    public static MessageSelector restore(String text) {
+        try {
+            return parse(text);
+        } catch (RejectedException e) {
+            throw new IllegalStateException("journal was written by a newer version: selector=" + text, e);
+        }
+    }
+
+    /** The text of a selector, empty for null. */
+    public static String text(MessageSelector selector) {
+        return selector == null ? "" : selector.text();
+    }
+}

@@ -1,0 +1,303 @@
+package io.epona.broker.inbound;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.RequestFailureGuard;
+import io.epona.broker.session.BrokerFrameEncoder;
+import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.SlowConsumerEvent;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.users.AuditLog;
+import io.epona.broker.users.User;
+import io.epona.buffer.BufferBoundsException;
+import io.epona.journal.timing.FlightRecording;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.CachePrefetcher;
+import io.epona.protocol.wire.AuthenticateDecoder;
+import io.epona.protocol.wire.DisconnectDecoder;
+import io.epona.protocol.wire.HelloDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.ProofDecoder;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles one client socket from accept to close: the handshake, heartbeats and protocol violations. Event loop only.
+ */
+public final class ClientSocketHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClientSocketHandler.class);
+    private static final int MIN_HEARTBEAT_MS = 100;
+    private static final int SILENT_HEARTBEATS = 3;
+
+    private static final Set<ErrorCode> LOGIN_REFUSALS =
+            Set.of(ErrorCode.AUTHENTICATION_FAILED, ErrorCode.AUTHENTICATION_REQUIRED);
+
+    private enum State {
+        HALF_OPEN,
+        REJECTED,
+        OPEN,
+        CLOSED;
+
+        boolean permits(State next) {
+            return switch (this) {
+                case HALF_OPEN -> next == OPEN || next == REJECTED || next == CLOSED;
+                case REJECTED, OPEN -> next == CLOSED;
+                case CLOSED -> false;
+            };
+        }
+    }
+
+    private final ConnectionAcceptor acceptor;
+    private final SessionDependencies service;
+    private final CoreSettings settings;
+    private final AccessControl access;
+    private final BrokerEventLoop loop;
+    private final BrokerFrameEncoder frames;
+    private final EffectWriter effects;
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+    private final ClientSocket peer;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+
+    private final HandshakeAuthenticator authenticator;
+
+    private State state = State.HALF_OPEN;
+    private BrokerConnection connection;
+    private BrokerEventLoop.Timer timer;
+    private int heartbeatMs;
+    private int silentHeartbeats;
+    private long lastReadNs;
+    private boolean hasSent;
+
+    ClientSocketHandler(ConnectionAcceptor acceptor, ClientSocket peer) {
+        this.acceptor = acceptor;
+        this.service = acceptor.service();
+        this.settings = service.settings();
+        this.access = service.access();
+        this.loop = service.loop();
+        this.frames = service.frames();
+        this.effects = service.state().effects();
+        this.destinations = service.state().destinations();
+        this.deliveries = service.deliveries();
+        this.peer = peer;
+        this.authenticator = new HandshakeAuthenticator(access, frames, peer);
+        this.timer = loop.schedule(
+                        Protocol.HANDSHAKE_TIMEOUT_MS,
+                        () -> fail(
+                                ErrorCode.HANDSHAKE_TIMEOUT,
+                                "no complete Hello: waitedMs=" + Protocol.HANDSHAKE_TIMEOUT_MS));
+    }
+
+    private void transitionTo(State next) {
+        if (!state.permits(next)) {
+            throw new IllegalStateException("peer state: from=" + state + " to=" + next);
+        }
+        state = next;
+    }
+
+    /** Returns the CPU cache prefetcher for upcoming frames; null for none. */
+    public CachePrefetcher outlook() {
+        return state == State.OPEN ? acceptor.prefetcher() : null;
+    }
+
+    /**
+     * Processes a frame. An invalid frame closes only this client's socket. Any exception that escapes must stop the
+     * broker; see {@link RequestFailureGuard}.
+     */
+    public void onFrame(DirectBuffer buffer, int offset, int length) {
+        if (state == State.CLOSED || state == State.REJECTED) {
+            return;
+        }
+        try {
+            header.wrap(buffer, offset);
+            if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
+                ErrorCode code = state == State.HALF_OPEN ? ErrorCode.NOT_EPONA : ErrorCode.MALFORMED_FRAME;
+                throw new ProtocolViolationException(code, "unknown schema: schema=" + header.schemaId());
+            }
+            handle(buffer, offset, length);
+        } catch (ProtocolViolationException e) {
+            checkGroups(e);
+            fail(e.code(), e.getMessage());
+        } catch (BufferBoundsException e) {
+            if (!e.isOf(buffer)) {
+                // A bug and not a truncated frame: the request may be half applied.
+                throw e;
+            }
+            checkGroups(e);
+            fail(ErrorCode.MALFORMED_FRAME, "body ends early: template=" + header.templateId() + " length=" + length);
+        }
+    }
+
+    /** Stops the broker if a group of records is half written, because the next record would appear to complete it. */
+    private void checkGroups(RuntimeException cause) {
+        if (effects.isGroupOpen()) {
+            throw new IllegalStateException("group of effects is incomplete", cause);
+        }
+    }
+
+    private void handle(DirectBuffer buffer, int offset, int length) {
+        if (state == State.HALF_OPEN) {
+            handleHalfOpen(buffer, offset);
+        } else if (header.templateId() == DisconnectDecoder.TEMPLATE_ID) {
+            disconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
+        } else {
+            acceptor.requests().handle(connection, buffer, offset, length);
+        }
+    }
+
+    private void disconnect(DisconnectDecoder frame) {
+        if (frame.code() == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
+            // The client resumes and gets the message again, so the connection is only detached.
+            deliveries.statistics().onDamagedInTransit();
+            throw new ProtocolViolationException(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
+        }
+        transitionTo(State.CLOSED);
+        timer.cancel();
+        frames.disconnect(peer, null, "");
+        acceptor.connections().closeAndRemove(connection, true);
+        peer.close();
+    }
+
+    private void handleHalfOpen(DirectBuffer buffer, int offset) {
+        switch (header.templateId()) {
+            case HelloDecoder.TEMPLATE_ID -> onHello(new HelloDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case AuthenticateDecoder.TEMPLATE_ID ->
+                authenticator.onAuthenticate(new AuthenticateDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ProofDecoder.TEMPLATE_ID ->
+                onAuthenticationResult(authenticator.onProof(new ProofDecoder().wrapAndApplyHeader(buffer, offset, header)));
+            default ->
+                throw new ProtocolViolationException(
+                        ErrorCode.PROTOCOL_VIOLATION, "Hello must come first: template=" + header.templateId());
+        }
+    }
+
+    private void onAuthenticationResult(HandshakeAuthenticator.AuthenticationResult verdict) {
+        if (verdict instanceof HandshakeAuthenticator.AuthenticationResult.Rejected rejected) {
+            // Audit now: the client may disconnect before the delayed rejection.
+            auditRejectedLogin(rejected.reason());
+            transitionTo(State.REJECTED);
+            timer.cancel();
+            timer = loop.schedule(rejected.delayMs(), () -> fail(ErrorCode.AUTHENTICATION_FAILED, rejected.reason()));
+        }
+    }
+
+    private void onHello(HelloDecoder hello) {
+        HandshakeAuthenticator.checkProtocol(hello.magic(), hello.protocolVersion());
+        User user = authenticator.user();
+        ConnectionId id = new ConnectionId(hello.connectionIdHigh(), hello.connectionIdLow());
+        boolean isResuming = hello.resumed() != 0;
+        int version = Math.min(Protocol.VERSION, hello.protocolVersion());
+        int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
+        String clientId = hello.clientId();
+        String name = hello.product();
+        try {
+            ConnectionRegistry.AdmittedConnection admission = acceptor.connections().admit(peer, user, id, clientId, name, isResuming);
+            transitionTo(State.OPEN);
+            acceptor.onHandshakeEnded(this);
+            if (access.users().isConfigured()) {
+                admission
+                        .connection()
+                        .permissions()
+                        .audit("logged in", "client", admission.connection().name(), "resumed", admission.isResumed());
+            }
+            timer.cancel();
+            connection = admission.connection();
+            heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
+            timer = loop.schedule(heartbeatMs, this::heartbeat);
+            peer.onHandshakeComplete();
+            frames.welcome(
+                            peer,
+                            new BrokerFrameEncoder.WelcomeFields(
+                                    version,
+                                    admission.isResumed(),
+                                    acceptor.runId(),
+                                    heartbeatMs,
+                                    settings.resumeGraceMs(),
+                                    access.hasPermissionRules()
+                                            || destinations.targets()
+                                                    .mayReject()));
+        } catch (RejectedException e) {
+            throw new ProtocolViolationException(e.code(), e.getMessage());
+        }
+    }
+
+    private void heartbeat() {
+        if (state != State.OPEN) {
+            return;
+        }
+        if (peer.lastReadNs() != lastReadNs) {
+            lastReadNs = peer.lastReadNs();
+            silentHeartbeats = 0;
+        }
+        if (++silentHeartbeats > SILENT_HEARTBEATS) {
+            fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
+        } else {
+            if (!hasSent) {
+                frames.heartbeat(peer);
+            }
+            hasSent = false;
+            timer = loop.schedule(heartbeatMs, this::heartbeat);
+            if (FlightRecording.isOn()) {
+                SlowConsumerEvent.emitFor(connection, service.nowMs());
+            }
+        }
+    }
+
+    /** Notes that a frame was sent, which makes the next heartbeat unnecessary. */
+    public void onSent() {
+        hasSent = true;
+    }
+
+    private void auditRejectedLogin(String reason) {
+        AuditLog.log("login refused", authenticator.claimedUser(), peer.remoteAddress(), "reason", reason);
+    }
+
+    /** Sends the error to the client and closes its socket. */
+    public void fail(ErrorCode code, String reason) {
+        if (state != State.CLOSED) {
+            if (state == State.HALF_OPEN && LOGIN_REFUSALS.contains(code)) {
+                auditRejectedLogin(reason);
+            }
+            LOGGER.warn(
+                    "connection rejected or closed: peer={} code={} reason={}",
+                    peer.remoteAddress(),
+                    code.label(),
+                    reason);
+            frames.disconnect(peer, code, reason);
+            peer.close();
+            onClosed();
+        }
+    }
+
+    /** Resumes deliveries when the socket is writable again. */
+    public void onWritable() {
+        if (state == State.OPEN && connection.peer() == peer) {
+            connection.consumers().onWritable();
+        }
+    }
+
+    /** Detaches the connection when the socket has closed. */
+    public void onClosed() {
+        if (state != State.CLOSED) {
+            boolean wasOpen = state == State.OPEN;
+            transitionTo(State.CLOSED);
+            timer.cancel();
+            acceptor.onHandshakeEnded(this);
+            if (wasOpen) {
+                acceptor.connections().detach(connection, peer);
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.epona.broker.inbound;
+
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.SessionDependencies;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.CachePrefetcher;
+import java.security.SecureRandom;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Accepts client sockets, limits those still in the handshake, and gives each handler the shared collaborators. Event
+ * loop only.
+ */
+public final class ConnectionAcceptor {
+    private final SessionDependencies service;
+    private final ConnectionRegistry connections;
+    private final ClientRequestDecoder requests;
+    private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
+    private final SendTargetPrefetcher nextSends;
+    private final long runId = new SecureRandom().nextLong();
+
+    public ConnectionAcceptor(SessionDependencies service, ConnectionRegistry connections, ClientRequestDecoder requests) {
+        this.service = service;
+        this.connections = connections;
+        this.requests = requests;
+        this.nextSends = new SendTargetPrefetcher(service.state().destinations().targets());
+    }
+
+    SessionDependencies service() {
+        return service;
+    }
+
+    ConnectionRegistry connections() {
+        return connections;
+    }
+
+    ClientRequestDecoder requests() {
+        return requests;
+    }
+
+    /**
+     * Returns the CPU cache prefetcher for incoming frames; null while there are too few destinations for it to help.
+     */
+    CachePrefetcher prefetcher() {
+        return nextSends.isUseful() ? nextSends : null;
+    }
+
+    /** Returns a random id that distinguishes this run of the broker from others. */
+    long runId() {
+        return runId;
+    }
+
+    /** Accepts a socket and returns the handler for its frames. */
+    public ClientSocketHandler accept(ClientSocket peer) {
+        if (halfOpen.size() >= CoreSettings.MAX_HALF_OPEN) {
+            halfOpen.iterator()
+                    .next()
+                    .fail(
+                            ErrorCode.TOO_MANY_CONNECTIONS,
+                            "too many connections without a Hello: limit=" + CoreSettings.MAX_HALF_OPEN);
+        }
+        ClientSocketHandler handler = new ClientSocketHandler(this, peer);
+        halfOpen.add(handler);
+        return handler;
+    }
+
+    /** Stops counting a socket as half-open, because its handshake completed or it closed. */
+    void onHandshakeEnded(ClientSocketHandler handler) {
+        halfOpen.remove(handler);
+    }
+}

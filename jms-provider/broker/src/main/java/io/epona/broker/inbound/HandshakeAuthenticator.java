@@ -1,0 +1,157 @@
+package io.epona.broker.inbound;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.session.BrokerFrameEncoder;
+import io.epona.broker.users.User;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.scram.ScramException;
+import io.epona.protocol.scram.ScramServer;
+import io.epona.protocol.wire.AuthenticateDecoder;
+import io.epona.protocol.wire.ProofDecoder;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Authenticates the client of one socket before its {@code Hello}, by SCRAM or by client certificate. Event loop only.
+ */
+final class HandshakeAuthenticator {
+    private static final String IN_VM = "vm://";
+
+    private final AccessControl access;
+    private final BrokerFrameEncoder frames;
+    private final ClientSocket peer;
+    private ScramServer exchange;
+    /** The user as configured when the challenge was sent; null if there was no such user. */
+    private User challengedUser;
+
+    private boolean isAuthenticated;
+
+    HandshakeAuthenticator(AccessControl access, BrokerFrameEncoder frames, ClientSocket peer) {
+        this.access = access;
+        this.frames = frames;
+        this.peer = peer;
+    }
+
+    /** Responds to the SCRAM client-first message with a challenge. Unknown users are challenged like existing ones. */
+    void onAuthenticate(AuthenticateDecoder frame) {
+        checkProtocol(frame.magic(), frame.protocolVersion());
+        if (exchange != null) {
+            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
+        }
+        if (!access.users().isConfigured()) {
+            throw new ProtocolViolationException(
+                    ErrorCode.AUTHENTICATION_FAILED, "broker has no users, connect without user and password");
+        }
+        try {
+            exchange = ScramServer.begin(frame.clientFirst());
+            User.checkName(exchange.user());
+            challengedUser = access.users().user(exchange.user());
+            frames.challenge(peer, exchange.challenge(access.users().verifier(exchange.user())));
+        } catch (ScramException e) {
+            throw malformed(e);
+        } catch (IllegalArgumentException e) {
+            throw (ProtocolViolationException)
+                    new ProtocolViolationException(ErrorCode.AUTHENTICATION_FAILED, e.getMessage()).initCause(e);
+        }
+    }
+
+    /** Returns the user name that the client claims, verified or not; null if it has sent none. */
+    String claimedUser() {
+        return exchange == null ? null : exchange.user();
+    }
+
+    /** The result of verifying a SCRAM proof. */
+    sealed interface AuthenticationResult {
+        /** The client is authenticated. */
+        record Accepted() implements AuthenticationResult {}
+
+        /** Authentication failed; the client is notified after the delay. */
+        record Rejected(long delayMs, String reason) implements AuthenticationResult {}
+    }
+
+    AuthenticationResult onProof(ProofDecoder frame) {
+        if (exchange == null || isAuthenticated) {
+            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "unexpected SCRAM proof");
+        }
+        String signature;
+        try {
+            signature = exchange.check(frame.clientFinal());
+        } catch (ScramException e) {
+            throw malformed(e);
+        }
+        if (signature == null || access.users().user(exchange.user()) == null) {
+            // In-process clients do not guess passwords, and the HTTP port has its own backoff.
+            long delayMs =
+                    peer.remoteAddress().startsWith(IN_VM) ? 0 : access.loginBackoff().onFailure(address());
+            return new AuthenticationResult.Rejected(delayMs, "user or password wrong: user=" + exchange.user());
+        }
+        access.loginBackoff().onSuccess(address());
+        isAuthenticated = true;
+        frames.authenticated(peer, signature);
+        return new AuthenticationResult.Accepted();
+    }
+
+    /**
+     * Returns the authenticated user at the time of {@code Hello}; null for an anonymous client, if that is allowed.
+     */
+    User user() {
+        if (exchange != null && !isAuthenticated) {
+            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "Hello before authentication is complete");
+        }
+        return exchange == null ? certificateUser() : scramUser();
+    }
+
+    /** The users may have been reloaded since the proof was verified. */
+    private User scramUser() {
+        User now = access.users().user(exchange.user());
+        if (now == null || !now.hasPasswordOf(challengedUser)) {
+            throw new ProtocolViolationException(
+                    ErrorCode.AUTHENTICATION_FAILED, "user or password wrong: user=" + exchange.user());
+        }
+        return now;
+    }
+
+    /** Returns the first user that the client's certificate names. */
+    private User certificateUser() {
+        List<String> names = peer.certificateNames();
+        User named = names.stream()
+                .map(access.users()::user)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        if (named == null && !access.users().isAnonymousAllowed()) {
+            throw names.isEmpty()
+                    ? new ProtocolViolationException(ErrorCode.AUTHENTICATION_REQUIRED, "connect with user and password")
+                    : new ProtocolViolationException(
+                            ErrorCode.AUTHENTICATION_FAILED, "certificate matches no user: names=" + names);
+        }
+        return named;
+    }
+
+    /** Validates the magic number and protocol version of a client's first frame. */
+    static void checkProtocol(long magic, int version) {
+        if (magic != Integer.toUnsignedLong(Protocol.MAGIC)) {
+            throw new ProtocolViolationException(ErrorCode.NOT_EPONA, "wrong magic: magic=" + Long.toHexString(magic));
+        }
+        if (version < Protocol.MIN_VERSION) {
+            throw new ProtocolViolationException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "protocol version too old: version=" + version + " oldest=" + Protocol.MIN_VERSION);
+        }
+    }
+
+    /** Returns the remote address without the port, which differs between sockets. */
+    private String address() {
+        String address = peer.remoteAddress();
+        int colon = address.lastIndexOf(':');
+        return colon < 0 ? address : address.substring(0, colon);
+    }
+
+    private static ProtocolViolationException malformed(ScramException e) {
+        return (ProtocolViolationException)
+                new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "not SCRAM-SHA-256: " + e.getMessage()).initCause(e);
+    }
+}

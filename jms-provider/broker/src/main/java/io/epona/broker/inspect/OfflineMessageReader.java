@@ -1,0 +1,121 @@
+package io.epona.broker.inspect;
+
+import io.epona.broker.effects.MessageAddedDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessageRelocatedDecoder;
+import io.epona.broker.effects.PendingAddedDecoder;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.JournalSegment;
+import io.epona.protocol.MessageChecksum;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads individual messages by record position from a journal that another process may own. Keeps a bounded number of
+ * files open. Blocks while it reads. Not thread-safe.
+ */
+public final class OfflineMessageReader implements Closeable {
+    private static final int OPEN_LIMIT = 32;
+    private static final int TYPE_OFFSET = 8;
+
+    private final Path directory;
+    private final TreeMap<Long, JournalSegment> segments = new TreeMap<>();
+    private final Map<Long, RawSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
+    private final NioBuffer buffer = new NioBuffer();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageAddedDecoder added = new MessageAddedDecoder();
+    private final MessageRelocatedDecoder relocated = new MessageRelocatedDecoder();
+    private final PendingAddedDecoder pending = new PendingAddedDecoder();
+    private final MessageExportDecoder reader = new MessageExportDecoder();
+
+    /** @param segments the journal's segments, as an inspection found them */
+    public OfflineMessageReader(Path directory, List<JournalSegment> segments) {
+        this.directory = directory;
+        segments.forEach(segment -> this.segments.put(segment.basePosition(), segment));
+    }
+
+    /**
+     * Reads the fields of a message.
+     *
+     * @param position the position of its record
+     * @return the fields as {@link MessageExportDecoder} returns them; empty if the message fails its checksum; null if the
+     *     record no longer exists because the running broker has compacted its segment
+     */
+    public Map<String, Object> message(long number, long position) throws IOException {
+        ByteBuffer record;
+        try {
+            RawSegmentReader file = file(segments.floorEntry(position).getValue());
+            record = file.record(file.journalId(), position);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+        if (record == null) {
+            return null;
+        }
+        buffer.wrap(record);
+        return switch (record.getShort(TYPE_OFFSET)) {
+            case MessageAddedDecoder.TEMPLATE_ID -> added(number);
+            case MessageRelocatedDecoder.TEMPLATE_ID -> relocated(number);
+            case PendingAddedDecoder.TEMPLATE_ID -> pending();
+            default -> null;
+        };
+    }
+
+    private Map<String, Object> added(long number) {
+        added.wrapAndApplyHeader(buffer, RawSegmentReader.RECORD_HEADER_LENGTH, header);
+        added.targets().forEach(target -> {});
+        int length = added.messageLength();
+        int start = added.limit() + MessageAddedDecoder.messageHeaderLength();
+        return added.number() == number ? read(start, length, added.checksum()) : null;
+    }
+
+    private Map<String, Object> relocated(long number) {
+        relocated.wrapAndApplyHeader(buffer, RawSegmentReader.RECORD_HEADER_LENGTH, header);
+        relocated.targets().forEach(target -> {});
+        int length = relocated.messageLength();
+        int start = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
+        return relocated.number() == number ? read(start, length, relocated.checksum()) : null;
+    }
+
+    /**
+     * This record has no message number, which is assigned at commit. A position is never reused, so it is the right
+     * one.
+     */
+    private Map<String, Object> pending() {
+        pending.wrapAndApplyHeader(buffer, RawSegmentReader.RECORD_HEADER_LENGTH, header);
+        int length = pending.messageLength();
+        return read(pending.limit() + PendingAddedDecoder.messageHeaderLength(), length, pending.checksum());
+    }
+
+    private Map<String, Object> read(int start, int length, int checksum) {
+        return MessageChecksum.matches(checksum, buffer, start, length) ? reader.read(buffer, start, length) : Map.of();
+    }
+
+    private RawSegmentReader file(JournalSegment segment) throws IOException {
+        RawSegmentReader file = open.get(segment.basePosition());
+        if (file == null) {
+            if (open.size() == OPEN_LIMIT) {
+                Map.Entry<Long, RawSegmentReader> eldest = open.entrySet().iterator().next();
+                open.remove(eldest.getKey());
+                eldest.getValue().close();
+            }
+            file = RawSegmentReader.open(directory.resolve(segment.file()), segment.basePosition());
+            open.put(segment.basePosition(), file);
+        }
+        return file;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (RawSegmentReader file : open.values()) {
+            file.close();
+        }
+    }
+}

@@ -1,0 +1,477 @@
+package io.epona.broker.queue;
+
+import java.util.Arrays;
+
+/**
+ * Consecutive entries of a lane, stored in primitive arrays. An entry takes 24 contiguous bytes for cache locality,
+ * plus 8 bytes each if the chunk has expirations, delays or groups. A chunk and an index identify an entry until it is
+ * removed. Entries are inserted in the middle only during recovery or a seek, when no such references exist.
+ */
+public final class QueueEntryChunk {
+    static final int CAPACITY = 512;
+
+    private static final int INDEX_MASK = CAPACITY - 1;
+    private static final int INITIAL_CAPACITY = 4;
+    private static final int FIELDS = 3;
+    private static final int POSITION = 1;
+    private static final int REST = 2;
+    private static final long TRAITS_MASK = 0xFFFFFFFFL;
+
+    private final PriorityLane lane;
+    /**
+     * Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half).
+     */
+    private long[] fields = new long[INITIAL_CAPACITY * FIELDS];
+
+    private long[] expirationsMs;
+    /** Due times; meaningful for delayed entries only. */
+    private long[] duesMs;
+    /** See {@link MessageGroupKey}; null if no message in it has ever had a group. */
+    private long[] groups;
+
+    private long deadlineMs = ChunkDeadlineHeap.NEVER;
+    private int heapIndex = ChunkDeadlineHeap.NOT_IN_HEAP;
+    private int size;
+    private int liveCount;
+    /** Advances by {@link #CAPACITY} whenever the indexes are reused; never negative. */
+    private int generation;
+    /** Journal bytes retained by the live entries. */
+    private long retainedBytes;
+    /** Bounds of all positions that the entries have had. */
+    private long lowestPosition = Long.MAX_VALUE;
+
+    private long highestPosition = Long.MIN_VALUE;
+
+    QueueEntryChunk(PriorityLane lane) {
+        this.lane = lane;
+    }
+
+    boolean isFull() {
+        return size == CAPACITY;
+    }
+
+    /** The number of entries, including removed ones. */
+    public int size() {
+        return size;
+    }
+
+    /** The number of entries that have not been removed. */
+    public int liveCount() {
+        return liveCount;
+    }
+
+    /** Journal bytes retained by the live entries: the sum of {@link #share}. */
+    public long retainedBytes() {
+        return retainedBytes;
+    }
+
+    /** A lower bound of the entries' positions. */
+    public long lowestPosition() {
+        return lowestPosition;
+    }
+
+    /** An upper bound of the entries' positions. */
+    public long highestPosition() {
+        return highestPosition;
+    }
+
+    PriorityLane lane() {
+        return lane;
+    }
+
+    /** This chunk's key in {@link ChunkDeadlineHeap}: no entry is due or expires earlier. */
+    long deadlineMs() {
+        return deadlineMs;
+    }
+
+    void deadlineMs(long newDeadlineMs) {
+        deadlineMs = newDeadlineMs;
+    }
+
+    /** This chunk's index in {@link ChunkDeadlineHeap}, which maintains it. */
+    int heapIndex() {
+        return heapIndex;
+    }
+
+    void heapIndex(int newHeapIndex) {
+        heapIndex = newHeapIndex;
+    }
+
+    long firstNumber() {
+        return number(0);
+    }
+
+    long lastNumber() {
+        return number(size - 1);
+    }
+
+    void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
+        assert size == 0 || lastNumber() < number : "message numbers must increase";
+        insert(size, number, position, length, expirationMs, newTraits);
+        if (dueMs != 0) {
+            delay(size - 1, dueMs);
+        }
+    }
+
+    /** Returns a non-negative reference to an entry, for callers that keep it beyond the current call. */
+    public int handle(int index) {
+        return generation | index;
+    }
+
+    /**
+     * Returns the index of the entry that a {@link #handle} refers to.
+     *
+     * @throws IllegalStateException if the entry was removed, even if its index has been reused
+     */
+    public int resolve(int handle) {
+        if ((handle & ~INDEX_MASK) != generation || isGone(handle & INDEX_MASK)) {
+            throw new IllegalStateException(
+                    "stale reference to a removed queue entry: handle=" + handle + " generation=" + generation);
+        }
+        return handle & INDEX_MASK;
+    }
+
+    /** Marks all entries as removed because the queue was deleted. */
+    void retire() {
+        forEachLive((chunk, index) -> changeState(index, QueueEntryState.GONE));
+    }
+
+    /** Resets the chunk for reuse. All entries must have been removed. */
+    void clear() {
+        assert liveCount == 0 && retainedBytes == 0 : "chunk has live entries";
+        generation = generation + CAPACITY & Integer.MAX_VALUE;
+        size = 0;
+        lowestPosition = Long.MAX_VALUE;
+        highestPosition = Long.MIN_VALUE;
+    }
+
+    /** Inserts a ready entry before the one at an index. The chunk must not be full. */
+    void insert(int index, long number, long position, int length, long expirationMs, int newTraits) {
+        if (size == capacity()) {
+            grow();
+        }
+        int behind = size - index;
+        if (behind > 0) {
+            System.arraycopy(fields, index * FIELDS, fields, (index + 1) * FIELDS, behind * FIELDS);
+            if (expirationsMs != null) {
+                System.arraycopy(expirationsMs, index, expirationsMs, index + 1, behind);
+            }
+            if (duesMs != null) {
+                System.arraycopy(duesMs, index, duesMs, index + 1, behind);
+            }
+            if (groups != null) {
+                System.arraycopy(groups, index, groups, index + 1, behind);
+            }
+        }
+        fields[index * FIELDS] = number;
+        setReady(index, position, length, newTraits);
+        if (expirationMs != 0 && expirationsMs == null) {
+            expirationsMs = new long[capacity()];
+        }
+        if (expirationsMs != null) {
+            expirationsMs[index] = expirationMs;
+        }
+        if (groups != null) {
+            groups[index] = MessageGroupKey.NONE;
+        }
+        size++;
+        liveCount++;
+        retainedBytes += share(index);
+    }
+
+    /** Heap size of the arrays. */
+    int arrayBytes() {
+        int optional = (expirationsMs == null ? 0 : 1) + (duesMs == null ? 0 : 1) + (groups == null ? 0 : 1);
+        return (fields.length + optional * capacity()) * Long.BYTES;
+    }
+
+    private int capacity() {
+        return fields.length / FIELDS;
+    }
+
+    /** Sets an entry's position, length and traits, and marks it ready. */
+    private void setReady(int index, long position, int length, int newTraits) {
+        setPosition(index, position);
+        fields[index * FIELDS + REST] = (long) length << Integer.SIZE;
+        setTraits(index, QueueEntryAttributes.withState(newTraits, QueueEntryState.READY));
+    }
+
+    private void setPosition(int index, long position) {
+        fields[index * FIELDS + POSITION] = position;
+        lowestPosition = Math.min(lowestPosition, position);
+        highestPosition = Math.max(highestPosition, position);
+    }
+
+    private int traitsWithState(int index) {
+        return (int) fields[index * FIELDS + REST];
+    }
+
+    private void setTraits(int index, int newTraits) {
+        int at = index * FIELDS + REST;
+        fields[at] = fields[at] & ~TRAITS_MASK | newTraits & TRAITS_MASK;
+    }
+
+    private void grow() {
+        int capacity = Math.min(CAPACITY, size * 2);
+        fields = Arrays.copyOf(fields, capacity * FIELDS);
+        if (expirationsMs != null) {
+            expirationsMs = Arrays.copyOf(expirationsMs, capacity);
+        }
+        if (duesMs != null) {
+            duesMs = Arrays.copyOf(duesMs, capacity);
+        }
+        if (groups != null) {
+            groups = Arrays.copyOf(groups, capacity);
+        }
+    }
+
+    /**
+     * Overwrites an entry during recovery.
+     *
+     * @return whether the entry had been removed
+     */
+    boolean replace(int index, long position, int length, long expirationMs, long dueMs, int newTraits) {
+        boolean wasGone = isGone(index);
+        retainedBytes -= wasGone ? 0 : share(index);
+        if (wasGone && expirationsMs != null) {
+            // A seek has restored the message, so it starts afresh.
+            expirationsMs[index] = expirationMs;
+        }
+        int deliveryCount = Math.max(wasGone ? 0 : deliveryCount(index), QueueEntryAttributes.deliveryCount(newTraits));
+        int replaced = QueueEntryAttributes.of(QueueEntryAttributes.shares(newTraits), QueueEntryAttributes.isSpilled(newTraits), deliveryCount);
+        setReady(index, position, length, replaced);
+        retainedBytes += share(index);
+        if (dueMs != 0) {
+            delay(index, dueMs);
+        }
+        if (wasGone) {
+            liveCount++;
+        }
+        return wasGone;
+    }
+
+    /** Moves the entries from this index on to a new chunk. */
+    QueueEntryChunk splitAt(int index) {
+        QueueEntryChunk upper = new QueueEntryChunk(lane);
+        for (int i = index; i < size; i++) {
+            upper.append(number(i), position(i), length(i), expirationMs(i), 0, traitsWithState(i));
+            if (groups != null) {
+                upper.setGroup(i - index, groups[i]);
+            }
+            QueueEntryState state = state(i);
+            if (state == QueueEntryState.DELAYED) {
+                upper.delay(i - index, duesMs[i]);
+            }
+            upper.setTraits(i - index, traitsWithState(i));
+            if (state == QueueEntryState.GONE) {
+                upper.liveCount--;
+                upper.retainedBytes -= share(i);
+            } else {
+                liveCount--;
+                retainedBytes -= share(i);
+            }
+        }
+        size = index;
+        return upper;
+    }
+
+    /** The index of the entry with this number, or {@code -(insertion point) - 1} if there is none. */
+    int indexOf(long number) {
+        int low = 0;
+        int high = size - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            long found = number(middle);
+            if (found == number) {
+                return middle;
+            } else if (found < number) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -low - 1;
+    }
+
+    /** The index of the first entry with a greater number, or the size if there is none. */
+    int indexAfter(long number) {
+        int at = indexOf(number);
+        return at >= 0 ? at + 1 : -at - 1;
+    }
+
+    void forEachLive(QueueEntryVisitor visitor) {
+        for (int i = 0; i < size; i++) {
+            if (!isGone(i)) {
+                visitor.onEntry(this, i);
+            }
+        }
+    }
+
+    QueueEntryState state(int index) {
+        return QueueEntryAttributes.state(traitsWithState(index));
+    }
+
+    /** Whether the entry has been removed. */
+    public boolean isGone(int index) {
+        return state(index) == QueueEntryState.GONE;
+    }
+
+    /** Whether the message is delivered and unacknowledged, so that only its consumer may settle it. */
+    public boolean isInFlight(int index) {
+        return state(index) == QueueEntryState.LOCKED;
+    }
+
+    void changeState(int index, QueueEntryState next) {
+        QueueEntryState state = state(index);
+        if (!state.permits(next)) {
+            throw new IllegalStateException("entry state: number=" + number(index) + " from=" + state + " to=" + next);
+        }
+        setTraits(index, QueueEntryAttributes.withState(traitsWithState(index), next));
+        if (next == QueueEntryState.GONE) {
+            liveCount--;
+            retainedBytes -= share(index);
+        }
+    }
+
+    void delay(int index, long dueMs) {
+        changeState(index, QueueEntryState.DELAYED);
+        if (duesMs == null) {
+            duesMs = new long[capacity()];
+        }
+        duesMs[index] = dueMs;
+    }
+
+    /** Changes the expiration of an entry that has one. */
+    void expireLater(int index, long expirationMs) {
+        expirationsMs[index] = expirationMs;
+    }
+
+    /** Restores a requeued message's delivery count and, unless 0, its redelivery time. */
+    void restoreRequeued(int index, int count, long dueMs) {
+        int former = traitsWithState(index);
+        int returned = QueueEntryAttributes.of(QueueEntryAttributes.shares(former), QueueEntryAttributes.isSpilled(former), count);
+        setTraits(index, QueueEntryAttributes.withState(returned, QueueEntryState.READY));
+        if (dueMs != 0) {
+            delay(index, dueMs);
+        }
+    }
+
+    /** When the entry becomes due or expires, or {@link ChunkDeadlineHeap#NEVER}. */
+    long deadlineMs(int index) {
+        QueueEntryState state = state(index);
+        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
+            return ChunkDeadlineHeap.NEVER;
+        }
+        long expirationMs = expirationMs(index);
+        long endMs = expirationMs == 0 ? ChunkDeadlineHeap.NEVER : expirationMs;
+        return state == QueueEntryState.DELAYED ? Math.min(endMs, duesMs[index]) : endMs;
+    }
+
+    /** After recovery, makes the due entries ready. Returns how many remain delayed. */
+    int releaseDue(long nowMs) {
+        int count = 0;
+        for (int i = 0; i < size && duesMs != null; i++) {
+            if (state(i) == QueueEntryState.DELAYED && duesMs[i] <= nowMs) {
+                changeState(i, QueueEntryState.READY);
+            } else if (state(i) == QueueEntryState.DELAYED) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** Whether any entry can have a deadline. */
+    boolean mayHaveDeadlines() {
+        return expirationsMs != null || duesMs != null;
+    }
+
+    /** Increments the delivery count of a message that is being requeued. */
+    public void countDelivery(int index) {
+        setTraits(index, QueueEntryAttributes.countDelivery(traitsWithState(index)));
+    }
+
+    /** Updates an entry whose message was moved, and may now be shared by fewer queues. */
+    public void relocate(int index, long position, int shares) {
+        boolean isLive = !isGone(index);
+        retainedBytes -= isLive ? share(index) : 0;
+        setPosition(index, position);
+        int moved = QueueEntryAttributes.of(shares, QueueEntryAttributes.isSpilled(traitsWithState(index)), deliveryCount(index));
+        setTraits(index, QueueEntryAttributes.withState(moved, state(index)));
+        retainedBytes += isLive ? share(index) : 0;
+    }
+
+    /** How often the message has been delivered and requeued. */
+    public int deliveryCount(int index) {
+        return QueueEntryAttributes.deliveryCount(traitsWithState(index));
+    }
+
+    /** See {@link QueueEntryAttributes}. */
+    public int traits(int index) {
+        return QueueEntryAttributes.withoutState(traitsWithState(index));
+    }
+
+    /** Journal bytes retained by this entry: see {@link QueueEntryAttributes#share}. */
+    public int share(int index) {
+        return QueueEntryAttributes.share(length(index), traitsWithState(index));
+    }
+
+    /** The message number, assigned by the broker. */
+    public long number(int index) {
+        return fields[index * FIELDS];
+    }
+
+    /** The message's journal position or, if negative, the complement of its memory handle. */
+    public long position(int index) {
+        return fields[index * FIELDS + POSITION];
+    }
+
+    /** Length of the encoded message. */
+    public int length(int index) {
+        return (int) (fields[index * FIELDS + REST] >>> Integer.SIZE);
+    }
+
+    /** The expiration time, or 0 for never. */
+    public long expirationMs(int index) {
+        return expirationsMs == null ? 0 : expirationsMs[index];
+    }
+
+    /** Whether the message has expired. */
+    public boolean isExpired(int index, long nowMs) {
+        long expirationMs = expirationMs(index);
+        return expirationMs != 0 && expirationMs <= nowMs;
+    }
+
+    /** The message's group: see {@link MessageGroupKey}. */
+    public long group(int index) {
+        return groups == null ? MessageGroupKey.NONE : groups[index];
+    }
+
+    void setGroup(int index, long group) {
+        if (groups == null && group != MessageGroupKey.NONE) {
+            groups = new long[capacity()];
+        }
+        if (groups != null) {
+            groups[index] = group;
+        }
+    }
+
+    /** Blocks the group of an in-flight message until the XA branch that consumed the message completes. */
+    public void holdGroup(int index) {
+        lane.hold(this, index);
+    }
+
+    /** Undoes {@link #holdGroup} if the group's owner belongs to this session, which has resumed the XA branch. */
+    public void resumeGroup(int index, Object session) {
+        lane.resume(this, index, session);
+    }
+
+    /** Whether the message is waiting for redelivery and does not expire before then. */
+    boolean isAwaitingRedelivery(int index) {
+        return state(index) == QueueEntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, duesMs[index]);
+    }
+
+    /** The earliest delivery time, or 0 if the message is not delayed. */
+    public long dueMs(int index) {
+        return state(index) == QueueEntryState.DELAYED ? duesMs[index] : 0;
+    }
+}

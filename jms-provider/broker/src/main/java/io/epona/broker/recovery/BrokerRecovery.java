@@ -1,0 +1,407 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.SubscriptionDefinition;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.effects.BatchAgreedDecoder;
+import io.epona.broker.effects.ConsumersAttachedDecoder;
+import io.epona.broker.effects.ConsumersDetachedDecoder;
+import io.epona.broker.effects.DestinationCreatedDecoder;
+import io.epona.broker.effects.DestinationDeletedDecoder;
+import io.epona.broker.effects.Kind;
+import io.epona.broker.effects.MessageAddedDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessageRelocatedDecoder;
+import io.epona.broker.effects.MessagesIndexedDecoder;
+import io.epona.broker.effects.MessagesRemovedDecoder;
+import io.epona.broker.effects.MessagesReturnedDecoder;
+import io.epona.broker.effects.NumbersGivenDecoder;
+import io.epona.broker.effects.ProducerAdvancedDecoder;
+import io.epona.broker.effects.ProducerForgottenDecoder;
+import io.epona.broker.effects.PropertiesSetDecoder;
+import io.epona.broker.effects.SequenceRejectedDecoder;
+import io.epona.broker.effects.SubscriptionCreatedDecoder;
+import io.epona.broker.effects.SubscriptionDeletedDecoder;
+import io.epona.broker.effects.TransactionCommittedDecoder;
+import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.queue.MessageGroupKey;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.schedule.CronScheduleRegistry;
+import io.epona.broker.selector.MessageGroupReader;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.store.CheckpointSink;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.ExpectedLogStart;
+import io.epona.broker.store.PackedQueueEntries;
+import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.store.UnsupportedFormatException;
+import io.epona.journal.CheckpointReader;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.RecordView;
+import io.epona.journal.RecoveryHandler;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.agrona.DirectBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Rebuilds the broker's state from the effects in the journal. */
+public final class BrokerRecovery implements RecoveryHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerRecovery.class);
+
+    private final DestinationRegistry destinations;
+    private final ProducerSequences producers;
+    private final MessagePublisher publisher;
+    private final BranchRecovery branches;
+    private final LargeTransactionRecovery pending;
+    private final CronScheduleRegistry schedules;
+    private final HistoryMetadata history;
+    private final EffectsFormat format;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageAddedDecoder messageAdded = new MessageAddedDecoder();
+    private final MessageRelocatedDecoder messageRelocated = new MessageRelocatedDecoder();
+    private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
+    private final PackedQueueEntries packed = new PackedQueueEntries();
+    private final NumbersGivenDecoder numbersGiven = new NumbersGivenDecoder();
+    private final ProducerAdvancedDecoder producerAdvanced = new ProducerAdvancedDecoder();
+    private final MessagesRemovedDecoder messagesRemoved = new MessagesRemovedDecoder();
+    private final MessagesReturnedDecoder messagesReturned = new MessagesReturnedDecoder();
+    private final TransactionCommittedDecoder transactionCommitted = new TransactionCommittedDecoder();
+    private final SequenceRejectedDecoder sequenceRejected = new SequenceRejectedDecoder();
+    private final ProducerForgottenDecoder producerForgotten = new ProducerForgottenDecoder();
+    private final DestinationCreatedDecoder destinationCreated = new DestinationCreatedDecoder();
+    private final SubscriptionCreatedDecoder subscriptionCreated = new SubscriptionCreatedDecoder();
+    private final SubscriptionDeletedDecoder subscriptionDeleted = new SubscriptionDeletedDecoder();
+    private final ConsumersAttachedDecoder consumersAttached = new ConsumersAttachedDecoder();
+    private final ConsumersDetachedDecoder consumersDetached = new ConsumersDetachedDecoder();
+    private final EncodedMessage message = new EncodedMessage();
+    private final MessageGroupReader groups = new MessageGroupReader();
+    private final int[] targets = new int[1 << Short.SIZE];
+    private final int[] deliveryCounts = new int[1 << Short.SIZE];
+    private final long[] duesMs = new long[1 << Short.SIZE];
+    /**
+     * Queues, by number, whose messages precede their creation record. This happens when compaction has rewritten that
+     * record at the end of the log and dropped the segment with the original.
+     */
+    private final Int2ObjectHashMap<MessageQueue> unknownQueues = new Int2ObjectHashMap<>();
+
+    private final ExpectedLogStart logStart = new ExpectedLogStart();
+
+    private long checkpointPosition;
+    private long checkpointLength;
+
+    /** @param state an empty state */
+    public BrokerRecovery(BrokerState state) {
+        destinations = state.destinations();
+        producers = state.producers();
+        publisher = state.publisher();
+        schedules = state.schedules();
+        history = state.history();
+        format = state.effects().format();
+        pending = new LargeTransactionRecovery(state.large(), publisher);
+        branches = new BranchRecovery(state.branches(), state.stores().memory(), publisher, pending);
+    }
+
+    @Override
+    public boolean onCheckpoint(CheckpointReader reader) {
+        // A checkpoint's records have no log positions, so the first compaction rewrites them.
+        CheckpointSink.read(reader, (type, buffer, offset) -> applyOrFail(type, buffer, offset, 0));
+        checkpointPosition = reader.position();
+        checkpointLength = reader.length();
+        return true;
+    }
+
+    /** The log position at which the recovered checkpoint began, 0 if there was none. */
+    long checkpointPosition() {
+        return checkpointPosition;
+    }
+
+    long checkpointLength() {
+        return checkpointLength;
+    }
+
+    @Override
+    public void onRecord(RecordView view) {
+        applyOrFail(view.type(), view.buffer(), view.offset(), view.position());
+        logStart.onRecord(view);
+    }
+
+    @Override
+    public void onEnd(JournalSegment oldest) throws JournalCorruptException {
+        LogStartCheck check = new LogStartCheck(oldest);
+        if (checkpointPosition == 0) {
+            check.requireStart(logStart.position(), unknownQueues.values());
+        } else {
+            check.requireMessages(destinations.durableQueues());
+        }
+    }
+
+    /** Any failure to apply an effect prevents startup, with an error that identifies the effect. */
+    private void applyOrFail(int type, DirectBuffer buffer, int offset, long position) {
+        UnsupportedFormatException.check(header.wrap(buffer, offset).version());
+        try {
+            apply(type, buffer, offset, position);
+        } catch (RuntimeException e) {
+            String place = position == 0 ? "checkpoint (without it, the log is read)" : "log";
+            throw new IllegalStateException(
+                    "cannot apply effect: recordType=" + type + " position=" + position + " in=" + place
+                            + " cause=" + e.getMessage(),
+                    e);
+        }
+    }
+
+    /**
+     * Applies one effect. Effects record absolute state, not deltas, so applying one twice is harmless.
+     *
+     * @param position the journal position of the record
+     */
+    void apply(int type, DirectBuffer buffer, int offset, long position) {
+        switch (type) {
+            case MessageAddedDecoder.TEMPLATE_ID -> addMessage(buffer, offset, position);
+            case MessageRelocatedDecoder.TEMPLATE_ID -> relocateMessage(buffer, offset, position);
+            case MessagesIndexedDecoder.TEMPLATE_ID ->
+                restoreRun(messagesIndexed.wrapAndApplyHeader(buffer, offset, header), buffer);
+            case MessagesRemovedDecoder.TEMPLATE_ID ->
+                removeMessages(messagesRemoved.wrapAndApplyHeader(buffer, offset, header));
+            case MessagesReturnedDecoder.TEMPLATE_ID ->
+                returnMessages(messagesReturned.wrapAndApplyHeader(buffer, offset, header));
+            case NumbersGivenDecoder.TEMPLATE_ID -> {
+                numbersGiven.wrapAndApplyHeader(buffer, offset, header);
+                publisher.resumeAfter(numbersGiven.lastMessage());
+                destinations.resumeAfter((int) numbersGiven.lastDestination());
+            }
+            case ProducerAdvancedDecoder.TEMPLATE_ID -> {
+                producerAdvanced.wrapAndApplyHeader(buffer, offset, header);
+                producers.advance(producerAdvanced.producerId(), producerAdvanced.sequence(), position);
+            }
+            case TransactionCommittedDecoder.TEMPLATE_ID -> {
+                transactionCommitted.wrapAndApplyHeader(buffer, offset, header);
+                producers.advance(transactionCommitted.producerId(), transactionCommitted.sequence(), position);
+            }
+            case SequenceRejectedDecoder.TEMPLATE_ID -> {
+                sequenceRejected.wrapAndApplyHeader(buffer, offset, header);
+                ErrorCode code = ErrorCode.of(sequenceRejected.code());
+                producers.reject(sequenceRejected.producerId(), sequenceRejected.sequence(), code, position);
+            }
+            case ProducerForgottenDecoder.TEMPLATE_ID ->
+                producers.forget(producerForgotten
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .producerId());
+            case DestinationCreatedDecoder.TEMPLATE_ID ->
+                createDestination(destinationCreated.wrapAndApplyHeader(buffer, offset, header), position);
+            case SubscriptionCreatedDecoder.TEMPLATE_ID ->
+                createSubscription(subscriptionCreated.wrapAndApplyHeader(buffer, offset, header), position);
+            case SubscriptionDeletedDecoder.TEMPLATE_ID ->
+                deleteSubscription((int) subscriptionDeleted
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .queue());
+            case DestinationDeletedDecoder.TEMPLATE_ID ->
+                deleteDestination((int) new DestinationDeletedDecoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .destination());
+            case ConsumersAttachedDecoder.TEMPLATE_ID ->
+                attach(consumersAttached.wrapAndApplyHeader(buffer, offset, header));
+            case ConsumersDetachedDecoder.TEMPLATE_ID ->
+                detach(consumersDetached.wrapAndApplyHeader(buffer, offset, header));
+            case PropertiesSetDecoder.TEMPLATE_ID ->
+                setProperties(new PropertiesSetDecoder().wrapAndApplyHeader(buffer, offset, header));
+            default -> applyOther(type, buffer, offset, position);
+        }
+    }
+
+    private void applyOther(int type, DirectBuffer buffer, int offset, long position) {
+        // A cluster node's replication progress is not part of the broker's state.
+        boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
+                || type == ExpectedLogStart.TYPE
+                || format.apply(type, buffer, offset, position)
+                || history.apply(type, buffer, offset)
+                || schedules.apply(type, buffer, offset, position)
+                || branches.apply(type, buffer, offset, position)
+                || pending.apply(type, buffer, offset, position, this::queue);
+        if (!isKnown) {
+            throw new IllegalStateException(
+                    "journal was written by a newer version: recordType=" + type + " position=" + position);
+        }
+    }
+
+    private void setProperties(PropertiesSetDecoder effect) {
+        SortedMap<String, String> values = new TreeMap<>();
+        for (PropertiesSetDecoder.PropertiesDecoder property : effect.properties()) {
+            String key = property.key();
+            values.put(key, property.value());
+        }
+        destinations.restoreProperties((int) effect.destination(), new DestinationProperties(values));
+    }
+
+    private void addMessage(DirectBuffer buffer, int offset, long position) {
+        messageAdded.wrapAndApplyHeader(buffer, offset, header);
+        long number = messageAdded.number();
+        publisher.resumeAfter(number);
+        if (messageAdded.sequence() != 0) {
+            producers.advance(messageAdded.producerId(), messageAdded.sequence(), position);
+        }
+        if (messageAdded.spilled() != 0) {
+            return;
+        }
+        int count = 0;
+        for (MessageAddedDecoder.TargetsDecoder target : messageAdded.targets()) {
+            targets[count++] = (int) target.queue();
+        }
+        int length = messageAdded.messageLength();
+        message.wrap(buffer, messageAdded.limit() + MessageAddedDecoder.messageHeaderLength(), length);
+        Arrays.fill(deliveryCounts, 0, count, 0);
+        Arrays.fill(duesMs, 0, count, message.dueMs());
+        restore(number, position, length, count);
+    }
+
+    private void restoreRun(MessagesIndexedDecoder run, DirectBuffer buffer) {
+        int length = run.entriesLength();
+        int start = run.limit() + MessagesIndexedDecoder.entriesHeaderLength();
+        packed.unpack(buffer, start, length, run.count(), queue((int) run.queue()), run.priority());
+    }
+
+    private void relocateMessage(DirectBuffer buffer, int offset, long position) {
+        messageRelocated.wrapAndApplyHeader(buffer, offset, header);
+        long number = messageRelocated.number();
+        publisher.resumeAfter(number);
+        if (messageRelocated.spilled() != 0) {
+            return;
+        }
+        int count = 0;
+        for (MessageRelocatedDecoder.TargetsDecoder target : messageRelocated.targets()) {
+            deliveryCounts[count] = target.deliveryCount();
+            duesMs[count] = target.dueMs();
+            targets[count++] = (int) target.queue();
+        }
+        int length = messageRelocated.messageLength();
+        int start = messageRelocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
+        message.wrap(buffer, start, length);
+        restore(number, position, length, count);
+    }
+
+    private void restore(long number, long position, int length, int targetCount) {
+        int priority = message.priority();
+        long group = groups.groupOf(message);
+        for (int i = 0; i < targetCount; i++) {
+            int traits = QueueEntryAttributes.of(targetCount, false, deliveryCounts[i]);
+            MessageQueue queue = queue(targets[i]);
+            queue.recovery().restore(number, position, length, priority, message.expirationMs(), duesMs[i], traits);
+            if (group != MessageGroupKey.NONE) {
+                queue.recovery().restoreGroup(number, priority, group);
+            }
+        }
+    }
+
+    /** Returns the queue with this number, or a placeholder if its creation record has not been read yet. */
+    private MessageQueue queue(int number) {
+        MessageQueue queue = destinations.queueByNumber(number);
+        if (queue == null) {
+            queue = unknownQueues.get(number);
+        }
+        if (queue == null) {
+            queue = new MessageQueue(number, "number " + number, true, work -> {});
+            unknownQueues.put(number, queue);
+        }
+        return queue;
+    }
+
+    private void removeMessages(MessagesRemovedDecoder effect) {
+        MessageQueue queue = queue((int) effect.queue());
+        for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
+            queue.recovery().removeNumber(removed.number());
+        }
+    }
+
+    private void returnMessages(MessagesReturnedDecoder effect) {
+        MessageQueue queue = queue((int) effect.queue());
+        for (MessagesReturnedDecoder.MessagesDecoder returned : effect.messages()) {
+            queue.recovery().restoreRequeued(returned.number(), returned.deliveryCount(), returned.dueMs());
+        }
+    }
+
+    private void createDestination(DestinationCreatedDecoder effect, long position) {
+        int number = (int) effect.destination();
+        if (effect.kind() == Kind.QUEUE) {
+            adoptPlaceholder(destinations.restoreQueue(number, effect.name(), position));
+        } else {
+            destinations.restoreTopic(number, effect.name(), position);
+        }
+    }
+
+    private void createSubscription(SubscriptionCreatedDecoder effect, long position) {
+        int number = (int) effect.queue();
+        Topic topic = destinations.topicByNumber((int) effect.topic());
+        boolean isShared = effect.shared() == 1;
+        boolean isNoLocal = effect.noLocal() == 1;
+        String clientId = effect.clientId();
+        SubscriptionKey key = new SubscriptionKey(clientId, effect.name());
+        String selector = effect.selector();
+        // Subscriptions of an unknown topic are skipped: its record follows, and theirs are repeated after it.
+        if (topic != null) {
+            SubscriptionDefinition terms = new SubscriptionDefinition(topic, SelectorTextParser.restore(selector), isShared, isNoLocal);
+            adoptPlaceholder(destinations
+                    .restoreSubscription(number, key, terms, position)
+                    .queue());
+        }
+    }
+
+    private void adoptPlaceholder(MessageQueue queue) {
+        MessageQueue former = unknownQueues.remove(queue.number());
+        if (former != null) {
+            queue.recovery().adopt(former);
+        }
+    }
+
+    private void deleteSubscription(int number) {
+        unknownQueues.remove(number);
+        destinations.restoreSubscriptionDeletion(number);
+    }
+
+    private void deleteDestination(int number) {
+        unknownQueues.remove(number);
+        destinations.restoreDestinationDeletion(number);
+    }
+
+    private void attach(ConsumersAttachedDecoder effect) {
+        queue((int) effect.queue())
+                .awaitedHolders()
+                .add(new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()));
+    }
+
+    private void detach(ConsumersDetachedDecoder effect) {
+        queue((int) effect.queue())
+                .awaitedHolders()
+                .remove(new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()));
+    }
+
+    /** The queues without a creation record. They occur only in a journal that has lost records. */
+    public List<MessageQueue> unknownQueues() {
+        return List.copyOf(unknownQueues.values());
+    }
+
+    /** Called after the whole journal is read. */
+    public void finish(long nowMs) {
+        for (MessageQueue queue : unknownQueues.values()) {
+            if (queue.messageCount() > 0) {
+                LOGGER.warn("messages of an unknown queue: number={} count={}", queue.number(), queue.messageCount());
+            }
+        }
+        destinations.durableQueues().forEach(queue -> queue.recovery().finishRecovery(nowMs));
+        producers.abandonAll(nowMs);
+        branches.finish(destinations::queueByNumber, nowMs);
+        pending.finish(checkpointPosition);
+        publisher.resumeAfter(history.lastRecovered());
+        publisher.begin(nowMs);
+    }
+}

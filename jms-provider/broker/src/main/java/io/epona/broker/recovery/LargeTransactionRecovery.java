@@ -1,0 +1,162 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.PendingAddedDecoder;
+import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.effects.PendingIndexedDecoder;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.MessageGroupKey;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.selector.MessageGroupReader;
+import io.epona.broker.store.PackedQueueEntries;
+import io.epona.broker.transaction.LargeTransaction;
+import io.epona.broker.transaction.LargeTransaction.DestinationSends;
+import io.epona.broker.transaction.LargeTransactionStore;
+import io.epona.broker.transaction.LargeTransactionIterator;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.agrona.DirectBuffer;
+
+/** Restores large transactions from the effects in the journal: open ones, and the messages of committed ones. */
+public final class LargeTransactionRecovery {
+    private final LargeTransactionStore large;
+    private final MessagePublisher publisher;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final PendingAddedDecoder added = new PendingAddedDecoder();
+    private final PendingIndexedDecoder indexed = new PendingIndexedDecoder();
+    private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
+    private final PackedQueueEntries packed = new PackedQueueEntries();
+    private final EncodedMessage message = new EncodedMessage();
+    private final MessageGroupReader groups = new MessageGroupReader();
+    /** The transactions that belong to prepared XA branches. */
+    private final LongHashSet claimed = new LongHashSet();
+
+    public LargeTransactionRecovery(LargeTransactionStore large, MessagePublisher publisher) {
+        this.large = large;
+        this.publisher = publisher;
+    }
+
+    /**
+     * Applies an effect if it concerns a large transaction.
+     *
+     * @param queues looks up queues by number, including those whose creation record has not been read yet
+     * @return false for any other effect
+     */
+    boolean apply(int type, DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {
+        switch (type) {
+            case PendingAddedDecoder.TEMPLATE_ID -> add(buffer, offset, position);
+            case PendingIndexedDecoder.TEMPLATE_ID -> restoreRun(buffer, offset);
+            case PendingCommittedDecoder.TEMPLATE_ID -> commit(buffer, offset, position, queues);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private LargeTransaction transaction(long number) {
+        publisher.resumeAfter(number);
+        LargeTransaction known = large.find(number);
+        return known == null ? large.begin(number) : known;
+    }
+
+    private void add(DirectBuffer buffer, int offset, long position) {
+        added.wrapAndApplyHeader(buffer, offset, header);
+        LargeTransaction transaction = transaction(added.transaction());
+        long place = added.place();
+        transaction.resumeAfter(place);
+        if (added.spilled() == 0) {
+            int length = added.messageLength();
+            int start = added.limit() + PendingAddedDecoder.messageHeaderLength();
+            message.wrap(buffer, start, length);
+            int priority = message.priority();
+            long dueMs = message.dueMs();
+            MessageQueue messages = transaction.part((int) added.destination()).messages();
+            int traits = QueueEntryAttributes.of(1, false, 0);
+            messages.recovery().restore(place, position, length, priority, message.expirationMs(), dueMs, traits);
+            long group = groups.groupOf(message);
+            if (group != MessageGroupKey.NONE) {
+                messages.recovery().restoreGroup(place, priority, group);
+            }
+        }
+    }
+
+    private void restoreRun(DirectBuffer buffer, int offset) {
+        indexed.wrapAndApplyHeader(buffer, offset, header);
+        LargeTransaction transaction = transaction(indexed.transaction());
+        DestinationSends part = transaction.part((int) indexed.destination());
+        int length = indexed.entriesLength();
+        int start = indexed.limit() + PendingIndexedDecoder.entriesHeaderLength();
+        packed.unpack(buffer, start, length, indexed.count(), part.messages(), indexed.priority());
+        transaction.resumeAfter(packed.lastNumber());
+    }
+
+    private void commit(DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {
+        committed.wrapAndApplyHeader(buffer, offset, header);
+        long number = committed.transaction();
+        long shift = committed.shift();
+        Int2ObjectHashMap<IntArrayList> routes = new Int2ObjectHashMap<>();
+        for (PendingCommittedDecoder.RoutesDecoder route : committed.routes()) {
+            routes.computeIfAbsent((int) route.destination(), key -> new IntArrayList())
+                    .addInt((int) route.queue());
+        }
+        publisher.resumeAfter(shift);
+        large.noteCommitted(number, shift, position);
+        LargeTransaction transaction = large.find(number);
+        if (transaction != null) {
+            publisher.resumeAfter(shift + transaction.lastOrdinal());
+            // Another record of the group may have routes for the rest.
+            List<DestinationSends> moved = new ArrayList<>(transaction.parts());
+            moved.removeIf(part -> !routes.containsKey(part.destination()));
+            LargeTransactionIterator walk = new LargeTransactionIterator(moved);
+            while (walk.next()) {
+                move(walk, shift, routes.get(walk.part().destination()), queues);
+            }
+            moved.forEach(part -> part.messages().retire());
+        }
+    }
+
+    private static void move(LargeTransactionIterator walk, long shift, IntArrayList targets, IntFunction<MessageQueue> queues) {
+        QueueEntryChunk chunk = walk.chunk();
+        int index = walk.index();
+        int traits = QueueEntryAttributes.of(targets.size(), false, 0);
+        long number = shift + chunk.number(index);
+        long group = MessageGroupKey.asSent(chunk.group(index));
+        for (int i = 0; i < targets.size(); i++) {
+            MessageQueue queue = queues.apply(targets.getInt(i));
+            queue.recovery().restore(
+                    number,
+                    chunk.position(index),
+                    chunk.length(index),
+                    walk.priority(),
+                    chunk.expirationMs(index),
+                    chunk.dueMs(index),
+                    traits);
+            if (group != MessageGroupKey.NONE) {
+                queue.recovery().restoreGroup(number, walk.priority(), group);
+            }
+        }
+    }
+
+    /** Marks a transaction as part of a prepared branch and returns it, or null if it is unknown. */
+    LargeTransaction claim(long number) {
+        claimed.add(number);
+        return large.find(number);
+    }
+
+    /**
+     * Called after the whole journal is read.
+     *
+     * @param checkpointPosition transactions that appear only in the checkpoint were committed before this position
+     */
+    void finish(long checkpointPosition) {
+        large.finishRecovery(claimed, checkpointPosition);
+    }
+}

@@ -1,0 +1,133 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.store.JournalSink;
+import io.epona.broker.store.ExpectedLogStart;
+import io.epona.broker.store.UnsupportedFormatException;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.RecordView;
+import io.epona.journal.RecoveryHandler;
+import io.epona.journal.SegmentJournal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * A follower: applies committed batches to its journal and to the memory of a broker that has not started yet. That
+ * broker sees an unfinished recovery, so a failover only has to finish it, whatever the size of the backlog.
+ */
+final class FollowerJournal {
+    private static final long PAUSE_NS = 1_000_000;
+
+    private final Path directory;
+    private final SegmentJournal files;
+    private final RecoveryHandler broker;
+    private final ReplicationProgress progress;
+    private final ClusterClock clock;
+    private final IncomingBatch batch = new IncomingBatch();
+    private final RecordView view = new RecordView();
+    private final UncommittedTail tail;
+
+    /** @param clock receives the leader's timestamps */
+    FollowerJournal(Path directory, SegmentJournal files, RecoveryHandler broker, ReplicationProgress progress, ClusterClock clock) {
+        this.directory = directory;
+        this.files = files;
+        this.broker = broker;
+        this.progress = progress;
+        this.clock = clock;
+        tail = new UncommittedTail(files, progress.tailStart());
+    }
+
+    SegmentJournal files() {
+        return files;
+    }
+
+    ReplicationProgress progress() {
+        return progress;
+    }
+
+    /** Requests an fsync and returns the position that it covers. */
+    long sync() {
+        files.flush(DurabilityLevel.FSYNC);
+        return files.appendPosition();
+    }
+
+    /** Any thread, also after this node has become the leader. */
+    PinnedJournal pin() throws IOException {
+        return PinnedJournal.of(directory, files);
+    }
+
+    /**
+     * This node is elected, so it has applied all that was committed.
+     *
+     * @throws ResyncException if its journal has more than that
+     */
+    void requireCommitted() {
+        if (progress.isCheckpointForeign()) {
+            throw new ResyncException(ResyncReason.DIVERGED, "journal was last used by a single broker");
+        }
+        tail.requireEmpty();
+    }
+
+    /** Checks that a batch continues this journal, and moves to its first effect. */
+    private JournalHead follow(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
+        if (!tail.isEmpty()) {
+            batch.wrap(buffer, offset, length);
+            tail.match(batch);
+        }
+        requireCommitted();
+        batch.wrap(buffer, offset, length);
+        BatchLink link = batch.readLink();
+        JournalHead own = progress.head();
+        boolean isContinued = link == null
+                ? own.clusterId() == 0
+                : link.previousHash() == own.hash() && (own.clusterId() == 0 || own.clusterId() == link.clusterId());
+        if (!isContinued) {
+            throw new ResyncException(
+                    ResyncReason.DIVERGED,
+                    "journal has another history than the leader's: lastBatch=" + own.batchId() + " nextBatch=" + batchId);
+        }
+        return new JournalHead(batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
+    }
+
+    /**
+     * Applies the next committed batch.
+     *
+     * @throws ResyncException if it does not continue this journal; then nothing of it is applied
+     */
+    void onBatch(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
+        if (batchId.compareTo(progress.batchId()) <= 0) {
+            // After a restart, batches that the journal already has are delivered again.
+            return;
+        }
+        while (files.isSaturated()) {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        JournalHead head = follow(batchId, buffer, offset, length, logPosition);
+        clock.onLeaderTime(batch.timeMs());
+        while (batch.next()) {
+            // Before the record is stored, so that the journal stays one that this release opens.
+            UnsupportedFormatException.check(batch.version());
+            progress.onVersion(batch.version());
+            if (batch.type() == ExpectedLogStart.TYPE) {
+                // The leader's positions mean nothing in this node's log.
+                continue;
+            }
+            MutableDirectBuffer record = files.claim(batch.type(), batch.version(), batch.length());
+            record.putBytes(files.claimOffset(), batch.buffer(), batch.offset(), batch.length());
+            files.read(files.commit(batch.endsGroup()), view);
+            broker.onRecord(view);
+        }
+        // The leader has already copied the live records of that range to the end of the log.
+        long unneeded = progress.marks().takeUpTo(batch.dropped());
+        if (unneeded >= 0) {
+            ExpectedLogStart.write(files, progress.effectsVersion(), unneeded);
+        }
+        progress.complete(new JournalSink(files), head);
+        files.flush(DurabilityLevel.OS);
+        if (unneeded >= 0) {
+            files.dropBefore(unneeded);
+        }
+    }
+}

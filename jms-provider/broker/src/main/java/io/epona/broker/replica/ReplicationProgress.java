@@ -1,0 +1,137 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.store.CheckpointSink;
+import io.epona.broker.store.EffectSink;
+import io.epona.broker.store.EffectsFormat;
+import io.epona.journal.CheckpointBlock;
+import io.epona.journal.CheckpointReader;
+import io.epona.journal.CheckpointWriter;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.RecordView;
+import io.epona.journal.RecoveryHandler;
+
+/**
+ * Tracks how far a node's journal has applied the Raft log. During recovery it consumes the replication records and
+ * passes the others on to the broker.
+ */
+final class ReplicationProgress implements RecoveryHandler {
+    private final RecoveryHandler broker;
+    private final BatchCommitRecord agreed = new BatchCommitRecord();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final BatchPositionIndex marks;
+    private volatile JournalHead head = JournalHead.START;
+    private long tailStart = -1;
+    private boolean isCheckpointForeign;
+    private volatile int effectsVersion = EffectsFormat.BASELINE;
+
+    ReplicationProgress(RecoveryHandler broker, BatchPositionIndex marks) {
+        this.broker = broker;
+        this.marks = marks;
+    }
+
+    /** Any thread. */
+    JournalHead head() {
+        return head;
+    }
+
+    Place batchId() {
+        return head.batchId();
+    }
+
+    long logPosition() {
+        return head.logPosition();
+    }
+
+    /** The position of the first recovered record behind the last complete batch, -1 if there is none. */
+    long tailStart() {
+        return tailStart;
+    }
+
+    /** Whether recovery started from a checkpoint that a single broker wrote, and found no batch behind it. */
+    boolean isCheckpointForeign() {
+        return isCheckpointForeign;
+    }
+
+    /** The highest version of a record so far, which is the active one. Any thread. */
+    int effectsVersion() {
+        return effectsVersion;
+    }
+
+    /** Notes the version of a record. */
+    void onVersion(int version) {
+        if (version > effectsVersion) {
+            effectsVersion = version;
+        }
+    }
+
+    BatchPositionIndex marks() {
+        return marks;
+    }
+
+    /** Appends the commit record after the last record of a batch. */
+    void complete(EffectSink files, JournalHead newHead) {
+        head = newHead;
+        marks.add(newHead.batchId(), agreed.write(files, newHead));
+    }
+
+    /** Writes the commit record to a checkpoint, because recovery does not read the log before it. */
+    void complete(CheckpointWriter checkpoint) {
+        CheckpointSink sink = new CheckpointSink(checkpoint);
+        agreed.write(sink, head);
+        sink.flush();
+    }
+
+    @Override
+    public void onRecord(RecordView view) {
+        onVersion(view.version());
+        if (view.type() == BatchCommitRecord.TYPE) {
+            head = agreed.read(view.buffer(), view.offset());
+            marks.add(head.batchId(), view.position());
+            tailStart = -1;
+            isCheckpointForeign = false;
+        } else {
+            tailStart = tailStart < 0 ? view.position() : tailStart;
+            broker.onRecord(view);
+        }
+    }
+
+    @Override
+    public void onEnd(JournalSegment oldest) throws JournalCorruptException {
+        broker.onEnd(oldest);
+    }
+
+    @Override
+    public boolean onCheckpoint(CheckpointReader reader) {
+        isCheckpointForeign = true;
+        boolean isUsed = broker.onCheckpoint(new CheckpointReader() {
+            @Override
+            public boolean next(CheckpointBlock block) {
+                boolean isThere = reader.next(block);
+                if (isThere) {
+                    CheckpointSink.read(block, (type, buffer, offset) -> {
+                        onVersion(header.wrap(buffer, offset).version());
+                        if (type == BatchCommitRecord.TYPE) {
+                            head = agreed.read(buffer, offset);
+                            isCheckpointForeign = false;
+                        }
+                    });
+                }
+                return isThere;
+            }
+
+            @Override
+            public long position() {
+                return reader.position();
+            }
+
+            @Override
+            public long length() {
+                return reader.length();
+            }
+        });
+        isCheckpointForeign &= isUsed;
+        return isUsed;
+    }
+}

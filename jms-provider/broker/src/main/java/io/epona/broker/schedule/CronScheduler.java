@@ -1,0 +1,248 @@
+package io.epona.broker.schedule;
+
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.EffectWriter.ProducerSequence;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.BrokerMessageEncoder;
+import io.epona.broker.store.ProducerSequences;
+import io.epona.protocol.ErrorCode;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the messages of cron schedules when they are due. A schedule is journaled as a producer whose sequences are its
+ * due times, so one record holds both a message and the fact that its due time was served. Each due time therefore
+ * yields exactly one message. Times missed while the broker was down are served afterwards, as are those that find
+ * their destination paused or full: the schedule then waits in line with other producers. Event loop only; there is no
+ * timer without a schedule.
+ */
+public final class CronScheduler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(CronScheduler.class);
+
+    /** Due times are wall-clock times and the clock may be adjusted, so it is checked at this interval. */
+    private static final long CLOCK_CHECK_MS = 1_000;
+    /** How many messages one task sends. */
+    private static final int TASK_LIMIT = 100;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final BrokerEventLoop loop;
+    private final ProducerThrottle throttle;
+    private final EpochClock clock;
+    private final CronSchedulerContext state;
+    private final BrokerMessageEncoder message = new BrokerMessageEncoder();
+    /** When each schedule is due next, by its number. */
+    private final Map<Long, Long> nextMs = new HashMap<>();
+
+    /** The schedules whose due message could not be sent, by their numbers, until they have caught up. */
+    private final Map<Long, OverdueSchedule> overdue = new HashMap<>();
+
+    private BrokerEventLoop.Timer timer;
+
+    /** The broker state that sending scheduled messages needs. */
+    public record CronSchedulerContext(
+            CronScheduleRegistry schedules,
+            ProducerSequences producers,
+            DestinationRegistry destinations,
+            MessagePublisher publisher,
+            EffectWriter effects) {}
+
+    public CronScheduler(BrokerEventLoop loop, ProducerThrottle throttle, EpochClock clock, CronSchedulerContext state) {
+        this.loop = loop;
+        this.throttle = throttle;
+        this.clock = clock;
+        this.state = state;
+    }
+
+    /** Called when the broker starts serving. */
+    public void begin() {
+        state.schedules().all().forEach(schedule -> state.producers().adopt(schedule.number()));
+        arm();
+    }
+
+    public CronScheduleRegistry schedules() {
+        return state.schedules();
+    }
+
+    /** Adds a schedule, whose first due time is after now. */
+    public void add(CronSchedule schedule) {
+        long nowMs = clock.time();
+        state.schedules().add(schedule, state.effects(), nowMs);
+        state.producers().advance(schedule.number(), nowMs, state.effects().lastPosition());
+        arm();
+    }
+
+    public void remove(CronSchedule schedule) {
+        nextMs.remove(schedule.number());
+        OverdueSchedule late = overdue.remove(schedule.number());
+        if (late != null && late.awaited != null) {
+            late.awaited.forget(late);
+        }
+        state.schedules().remove(schedule, state.effects());
+        if (state.producers().forget(schedule.number())) {
+            state.effects().producerForgotten(schedule.number());
+        }
+    }
+
+    /** When a schedule is due next, 0 for never. */
+    public long nextMs(CronSchedule schedule) {
+        long next = nextMs.computeIfAbsent(schedule.number(), number -> {
+            Instant due =
+                    schedule.cron().next(Instant.ofEpochMilli(state.producers().lastSequence(number)));
+            return due == null ? NEVER : due.toEpochMilli();
+        });
+        return next == NEVER ? 0 : next;
+    }
+
+    /** An overdue schedule. Runs when the destination that it waits for accepts messages again. */
+    private final class OverdueSchedule implements Runnable {
+        private final CronSchedule schedule;
+        /** Null while it is retried by the timer. */
+        private DestinationSendGate awaited;
+
+        private boolean isRefused;
+
+        OverdueSchedule(CronSchedule schedule) {
+            this.schedule = schedule;
+        }
+
+        @Override
+        public void run() {
+            awaited = null;
+            sendDue(schedule, clock.time(), 1);
+            setTimer(0);
+        }
+    }
+
+    private boolean isBlocked(CronSchedule schedule) {
+        OverdueSchedule late = overdue.get(schedule.number());
+        return late != null && (late.awaited != null || late.isRefused);
+    }
+
+    private void arm() {
+        long next = NEVER;
+        long nowMs = clock.time();
+        for (CronSchedule schedule : state.schedules().all()) {
+            long due = isBlocked(schedule) ? nowMs + CLOCK_CHECK_MS : nextMs(schedule);
+            next = Math.min(next, due == 0 ? NEVER : due);
+        }
+        if (next != NEVER) {
+            setTimer(Math.max(0, Math.min(CLOCK_CHECK_MS, next - nowMs)));
+        }
+    }
+
+    private void setTimer(long delayMs) {
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = loop.schedule(delayMs, this::run);
+    }
+
+    private void run() {
+        timer = null;
+        long nowMs = clock.time();
+        int left = TASK_LIMIT;
+        for (CronSchedule schedule : state.schedules().all()) {
+            OverdueSchedule late = overdue.get(schedule.number());
+            if (late == null || late.awaited == null) {
+                left -= sendDue(schedule, nowMs, left);
+            }
+        }
+        arm();
+    }
+
+    /** Sends the messages of a schedule that are due, up to a limit; returns how many. */
+    private int sendDue(CronSchedule schedule, long nowMs, int limit) {
+        int count = 0;
+        while (nextMs(schedule) != 0 && nextMs(schedule) <= nowMs) {
+            if (count == limit || !trySend(schedule, nextMs(schedule), nowMs)) {
+                return count;
+            }
+            count++;
+        }
+        overdue.remove(schedule.number());
+        return count;
+    }
+
+    private boolean trySend(CronSchedule schedule, long dueMs, long nowMs) {
+        try {
+            if (throttle.isDiskFull()) {
+                throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            SendTarget target =
+                    state.destinations().target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
+            DestinationSendGate intake = target.sendGate();
+            if (intake != null && !intake.isOpen()) {
+                postpone(schedule, intake, intake.describe());
+                return false;
+            }
+            throttle.heap()
+                    .charge(
+                            HeapBudget.Use.STORAGE,
+                            (long) HeapSizes.ENTRY * target.queues().size());
+            send(schedule, target, dueMs, nowMs);
+            return true;
+        } catch (RejectedException e) {
+            postpone(schedule, null, e.getMessage());
+            return false;
+        }
+    }
+
+    /** @param intake the gate that triggers the retry; null to retry by timer */
+    private void postpone(CronSchedule schedule, DestinationSendGate intake, String reason) {
+        OverdueSchedule late = overdue.get(schedule.number());
+        if (late == null) {
+            LOGGER.warn("schedule is postponed: name={} dueMs={} reason={}", schedule.name(), nextMs(schedule), reason);
+            late = new OverdueSchedule(schedule);
+            overdue.put(schedule.number(), late);
+        }
+        late.awaited = intake;
+        late.isRefused = intake == null;
+        if (intake != null) {
+            intake.await(late);
+        }
+    }
+
+    private static BrokerMessageEncoder.MessageContent fields(CronSchedule schedule, long dueMs) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put("JMS_Epona_Schedule", schedule.name());
+        properties.put("JMS_Epona_DueTime", dueMs);
+        properties.putAll(schedule.properties());
+        String id = "ID:" + Long.toHexString(schedule.number()) + "-" + dueMs;
+        return new BrokerMessageEncoder.MessageContent(schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
+    }
+
+    private void send(CronSchedule schedule, SendTarget target, long dueMs, long nowMs) throws RejectedException {
+        // Earlier versions stored schedules without this check.
+        ScheduleSizeValidator.check(schedule.properties(), schedule.body());
+        StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);
+        throttle.checkRoomFor(encoded, target.queues().size());
+        boolean isRecorded =
+                state.publisher().publish(target, encoded, null, new ProducerSequence(schedule.number(), dueMs), true);
+        if (!isRecorded) {
+            // The topic has no subscription, or there is no journal.
+            state.effects().producerAdvanced(schedule.number(), dueMs);
+        }
+        state.producers().advance(schedule.number(), dueMs, state.effects().lastPosition());
+        nextMs.remove(schedule.number());
+        OverdueSchedule late = overdue.get(schedule.number());
+        if (late != null) {
+            late.isRefused = false;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.epona.broker.selector;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Compares two values. */
+final class ComparisonExpression implements SelectorExpression {
+    private final ComparisonOperator operator;
+    private final SelectorExpression left;
+    private final SelectorExpression right;
+    private final SelectorValue rightValue = new SelectorValue();
+
+    ComparisonExpression(ComparisonOperator operator, SelectorExpression left, SelectorExpression right) {
+        this.operator = operator;
+        this.left = left;
+        this.right = right;
+    }
+
+    @Override
+    public void evaluate(SelectorFieldReader message, SelectorValue result) {
+        left.evaluate(message, result);
+        right.evaluate(message, rightValue);
+        operator.compare(result, rightValue, result);
+    }
+
+    @Override
+    public SelectorStaticType type() {
+        return SelectorStaticType.BOOLEAN;
+    }
+
+    @Override
+    public List<List<FieldEquality>> requiredEqualities(Predicate<String> isUseful) {
+        if (operator != ComparisonOperator.EQUAL) {
+            return List.of();
+        }
+        return left instanceof FieldReference ? requiredEqualities(left, right, isUseful) : requiredEqualities(right, left, isUseful);
+    }
+
+    private static List<List<FieldEquality>> requiredEqualities(SelectorExpression field, SelectorExpression value, Predicate<String> isUseful) {
+        return field instanceof FieldReference named && value instanceof LiteralExpression literal && isUseful.test(named.name())
+                ? List.of(List.of(literal.equalityOf(named)))
+                : List.of();
+    }
+}

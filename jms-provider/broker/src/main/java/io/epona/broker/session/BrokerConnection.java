@@ -1,0 +1,279 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.OwnedTemporaryDestination;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.User;
+import io.epona.broker.users.Users;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The broker's side of a JMS connection, which outlives the successive sockets that carry it. Between two sockets the
+ * connection is detached, and keeps its sessions, its consumers and their unacknowledged messages. Event loop only.
+ */
+public final class BrokerConnection {
+    private final SessionDependencies service;
+    private final DestinationRegistry destinations;
+    private final BrokerFrameEncoder frames;
+    private final ConnectionTotals totals;
+    private final ConnectionAuthorizer permissions;
+    private final SenderIdentity sender;
+    private final CurrentSocket socket = new CurrentSocket();
+    private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
+    private final QueueAttachments attachments;
+    private final BrokerConsumerRegistry consumers;
+    private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
+
+    private final int number;
+    private final long sinceMs;
+    private int generation;
+    private ClientEndpoint endpoint = ClientEndpoint.NONE;
+
+    /** @param number higher than that of every earlier connection */
+    BrokerConnection(SessionDependencies service, ConnectionTotals totals, int number, User user, ConnectionId id, String clientId) {
+        this.service = service;
+        this.destinations = service.state().destinations();
+        this.frames = service.frames();
+        this.number = number;
+        this.sinceMs = service.nowMs();
+        this.totals = totals;
+        this.permissions = new ConnectionAuthorizer(service.access(), service.throttle().heap(), user, this::address);
+        this.sender = new SenderIdentity(id, clientId);
+        this.attachments = new QueueAttachments(id, service.state().effects());
+        this.consumers = new BrokerConsumerRegistry(service, this, totals, attachments);
+    }
+
+    ConnectionTotals totals() {
+        return totals;
+    }
+
+    /**
+     * Charges an object that lives as long as this connection to the heap budget, and rejects it if it exceeds the
+     * reserve.
+     */
+    void admit(long bytes) throws RejectedException {
+        totals.admit(user(), peer(), bytes);
+    }
+
+    /** Returns null for an anonymous client. */
+    User user() {
+        return permissions.user();
+    }
+
+    /** Returns the empty string for an anonymous client. */
+    String userName() {
+        return user() == null ? "" : user().name();
+    }
+
+    /** Returns a number that is unique and increases in creation order. */
+    int number() {
+        return number;
+    }
+
+    long sinceMs() {
+        return sinceMs;
+    }
+
+    /** Returns the client's current or last remote address. */
+    String address() {
+        return endpoint.address();
+    }
+
+    /** Returns the name that the client gave the connection, for administrators. */
+    String displayName() {
+        return endpoint.name();
+    }
+
+    Collection<BrokerSession> sessions() {
+        return sessions.values();
+    }
+
+    public BrokerConsumerRegistry consumers() {
+        return consumers;
+    }
+
+    public QueueAttachments attachments() {
+        return attachments;
+    }
+
+    /** Returns the client's permissions. */
+    public ConnectionAuthorizer permissions() {
+        return permissions;
+    }
+
+    /**
+     * Applies a change of users or permissions. Consumers that are no longer permitted are closed, and their messages
+     * requeued.
+     *
+     * @return why the client must reconnect; null if it need not
+     */
+    String onUsersChanged(Users users) {
+        User former = permissions.user();
+        User now = former == null ? null : users.user(former.name());
+        if (former != null && now == null) {
+            return "user was removed: user=" + former.name();
+        }
+        boolean mayStillSend = permissions.change(now);
+        sessions.values().forEach(session -> session.sendPipeline().onPermissionsChanged());
+        if (consumers.dropAll(queue -> !permissions.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue)))) {
+            return "receive permission was revoked: user=" + permissions.userName();
+        }
+        if (!mayStillSend) {
+            return "send permission was revoked: user=" + permissions.userName();
+        }
+        return former == null || now.hasPasswordOf(former) ? null : "password was changed: user=" + now.name();
+    }
+
+    /** Returns the identity of the sender of this connection's messages. */
+    SenderIdentity sender() {
+        return sender;
+    }
+
+    ConnectionId id() {
+        return sender.id();
+    }
+
+    /** Returns the JMS client id; empty if there is none. */
+    String clientId() {
+        return sender.clientId();
+    }
+
+    /** Returns the name used in log lines. */
+    public String name() {
+        return sender.name();
+    }
+
+    /** Returns the client's socket; null while detached. */
+    public ClientSocket peer() {
+        return socket.peer();
+    }
+
+    CurrentSocket socket() {
+        return socket;
+    }
+
+    /** Returns when data was last read from the client, by {@link System#nanoTime}; 0 while detached. */
+    long lastReadNs() {
+        return socket.lastReadNs();
+    }
+
+    /**
+     * Returns how many sockets the connection has had. The client has yet to reopen sessions and consumers of a lower
+     * generation.
+     */
+    public int generation() {
+        return generation;
+    }
+
+    void attach(ClientSocket newPeer, String newName) {
+        socket.attach(newPeer);
+        endpoint = ClientEndpoint.of(newPeer, newName);
+        generation++;
+    }
+
+    void detach() {
+        socket.detach();
+    }
+
+    /** Writes to the client's socket; does nothing while detached. */
+    public void write(Consumer<ClientSocket> writer) {
+        socket.write(writer);
+    }
+
+    /** Returns null if there is no such session. */
+    BrokerSession findSession(int number) {
+        return sessions.get(number);
+    }
+
+    public BrokerSession session(int number) {
+        BrokerSession session = sessions.get(number);
+        if (session == null) {
+            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "no such session: session=" + number);
+        }
+        return session;
+    }
+
+    /** @param sendTimeoutMs the send timeout, see {@link BlockedSendQueue#begin} */
+    public void openSession(long request, int number, long producerId, long sendTimeoutMs) throws RejectedException {
+        BrokerSession session = sessions.get(number);
+        if (session == null) {
+            if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
+                throw new ProtocolViolationException(
+                        ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
+            }
+            admit(HeapSizes.SESSION);
+            session = new BrokerSession(service, this, number, producerId);
+            sessions.put(number, session);
+            totals.addSessions(1);
+        } else if (session.producerId() != producerId || session.generation() == generation) {
+            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
+        }
+        session.open(request, generation, sendTimeoutMs);
+    }
+
+    public void closeSession(long request, int number) {
+        BrokerSession session = session(number);
+        releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
+        session.forgetProducer();
+        session.afterDurable(peer -> frames.done(peer, request));
+    }
+
+    private void releaseSession(BrokerSession session, RedeliveryHandler.RequeueReason reason) {
+        for (BrokerConsumer consumer : session.consumers().values().toArray(new BrokerConsumer[0])) {
+            consumers.closeAndRequeue(consumer, reason);
+        }
+        session.release();
+        if (sessions.remove(session.number()) != null) {
+            totals.addSessions(-1);
+        }
+    }
+
+    /**
+     * Completes a resume. Closes the sessions and consumers that the client has not reopened, and ends its message
+     * reservations from before a broker restart.
+     */
+    public void finishResume() {
+        consumers.finishResume();
+        for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
+            if (session.generation() != generation) {
+                releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
+            }
+        }
+        attachments.releaseReservations(destinations.durableQueues());
+    }
+
+    /**
+     * Closes all sessions, which requeues all unacknowledged messages.
+     *
+     * @param isOrderly whether the client closed the connection itself. If not, it may still resume, so its producers
+     *     are retained
+     */
+    void close(boolean isOrderly) {
+        socket.detach();
+        attachments.onConnectionClosing(isOrderly);
+        for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
+            releaseSession(session, isOrderly ? RedeliveryHandler.RequeueReason.UNSEEN : RedeliveryHandler.RequeueReason.LOST);
+            if (isOrderly) {
+                session.forgetProducer();
+            }
+        }
+    }
+
+    /** Returns the temporary destinations that this connection created. */
+    Set<OwnedTemporaryDestination> temporaries() {
+        return temporaries;
+    }
+}

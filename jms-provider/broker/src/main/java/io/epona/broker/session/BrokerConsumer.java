@@ -1,0 +1,411 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.MessageStageLatencies;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.DeliveryTrace;
+import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.queue.DeliveryTarget;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryFilter;
+import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.broker.queue.HeldMessageLocks;
+import io.epona.broker.queue.MessageClaimResult;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.store.StateAudit;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.protocol.Protocol;
+import java.util.concurrent.TimeUnit;
+
+/** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
+public final class BrokerConsumer implements DeliveryTarget {
+    /** A consumer that has acknowledged nothing for this long is slow, if messages are waiting. */
+    private static final long SLOW_MS = 30_000;
+
+    private final BrokerConnection connection;
+    private final BrokerSession session;
+    private final int number;
+    private final DeliveryScheduler deliveries;
+    private final BrokerFrameEncoder frames;
+    private final QueueConsumer consumer;
+    /** The non-durable subscription that this consumer reads; null for a queue or a durable subscription. */
+    private final NonDurableSubscription subscription;
+
+    private final boolean isLoaded;
+    private final String selector;
+    private final long sinceMs;
+
+    /** Tracks the unacknowledged deliveries that a resuming client claims. */
+    private final ResumedDeliveryClaims claims = new ResumedDeliveryClaims(this);
+
+    private int generation;
+    private boolean isClosed;
+    /** The trace event shared by all deliveries to this consumer; null before the first delivery. */
+    private DeliveryTrace.DeliveryTraceEvent traceEvent;
+
+    private int traceSlot = DeliveryTrace.NOWHERE;
+
+    /** When the last acknowledgement was read from the socket, by {@link System#nanoTime}. */
+    private long acknowledgedNs;
+
+    private boolean hasAcknowledged;
+    /** The delivery sampled for acknowledgement latency (0 for none), and when it was delivered. */
+    private long sampledId;
+
+    private long sampledNs;
+
+    BrokerConsumer(BrokerSession session, BrokerConnection connection, int number, ConsumerSource source, SessionDependencies service) {
+        this.session = session;
+        this.connection = connection;
+        this.number = number;
+        this.deliveries = service.deliveries();
+        this.frames = service.frames();
+        this.subscription = source.subscription();
+        this.consumer = new QueueConsumer(source.queue(), this, source.filter());
+        this.isLoaded = false;
+        this.selector = source.filter() == null ? "" : source.filter().toString();
+        this.sinceMs = service.nowMs();
+        source.queue().attach(consumer);
+        if (subscription != null) {
+            subscription.join(consumer);
+        }
+    }
+
+    /**
+     * Creates a consumer for deliveries loaded from another consumer. It receives no messages itself, and is removed
+     * once those deliveries are settled.
+     */
+    BrokerConsumer(BrokerSession session, BrokerConnection connection, int number, BrokerConsumer source) {
+        this.session = session;
+        this.connection = connection;
+        this.number = number;
+        this.deliveries = source.deliveries;
+        this.frames = source.frames;
+        this.subscription = source.subscription;
+        this.consumer = new QueueConsumer(source.queue(), this);
+        this.isLoaded = true;
+        this.selector = source.selector;
+        this.sinceMs = source.sinceMs;
+        this.isClosed = true;
+        if (subscription != null) {
+            subscription.join(consumer);
+        }
+    }
+
+    /**
+     * The queue that a consumer reads.
+     *
+     * @param subscription the non-durable subscription that owns the queue; null otherwise
+     * @param filter the consumer's selector; null for all messages
+     */
+    record ConsumerSource(MessageQueue queue, NonDurableSubscription subscription, QueueEntryFilter filter) {
+        static ConsumerSource of(NonDurableSubscription subscription) {
+            return new ConsumerSource(subscription.queue(), subscription, null);
+        }
+    }
+
+    /**
+     * Updates the statistics after the client has acknowledged messages.
+     *
+     * @param alone how many of them were acknowledged outside a transaction
+     */
+    void onAcknowledged(DeliveryIdRange range, long alone) {
+        if (subscription != null) {
+            subscription.onAcknowledged(alone);
+        }
+        if (connection.peer() == null) {
+            return;
+        }
+        acknowledgedNs = connection.lastReadNs();
+        hasAcknowledged = true;
+        if (sampledId != 0 && sampledId <= range.to()) {
+            // If the sampled delivery precedes the range, it was requeued.
+            if (sampledId >= range.from()) {
+                deliveries.stages().of(MessageStageLatencies.Stage.ACKNOWLEDGED).add(acknowledgedNs - sampledNs);
+            }
+            sampledId = 0;
+        }
+    }
+
+    /** Returns the time of the last acknowledgement; 0 if there was none. */
+    long acknowledgedMs(long nowMs) {
+        return hasAcknowledged ? nowMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - acknowledgedNs) : 0;
+    }
+
+    /** Whether the consumer holds others up, by not acknowledging its messages or by not accepting more. */
+    boolean isSlow(long nowMs) {
+        long longAgoMs = nowMs - SLOW_MS;
+        return !isLoaded && Math.max(sinceMs, acknowledgedMs(nowMs)) < longAgoMs && consumer.isHoldingUp(longAgoMs);
+    }
+
+    long sinceMs() {
+        return sinceMs;
+    }
+
+    /** Returns the empty string if there is no selector. */
+    String selector() {
+        return selector;
+    }
+
+    long prefetchedCount() {
+        return consumer.prefetchedCount();
+    }
+
+    long unacknowledgedCount() {
+        return consumer.inFlightCount();
+    }
+
+    @Override
+    public BrokerSession session() {
+        return session;
+    }
+
+    int number() {
+        return number;
+    }
+
+    public QueueConsumer queueConsumer() {
+        return consumer;
+    }
+
+    MessageQueue queue() {
+        return consumer.queue();
+    }
+
+    int generation() {
+        return generation;
+    }
+
+    ResumedDeliveryClaims claims() {
+        return claims;
+    }
+
+    /**
+     * Resets the consumer for a new socket. Deliveries made on the previous socket stay in flight until the client has
+     * listed those that it still holds.
+     */
+    void reopen(long nextDeliveryId) {
+        consumer.clearCredit();
+        consumer.deactivate();
+        consumer.resumeAt(nextDeliveryId);
+        consumer.limitInFlight(Protocol.MAX_IN_FLIGHT);
+        generation = connection.generation();
+        // The client's address may have changed.
+        traceEvent = null;
+    }
+
+    /** See {@link QueueConsumer#setPriority}. */
+    void setPriority(int priority) {
+        consumer.setPriority(priority);
+    }
+
+    /** See {@link QueueConsumer#configureGroups}. */
+    void configureGroups(boolean singly, boolean canSayWhenStarved) {
+        consumer.configureGroups(singly, canSayWhenStarved);
+    }
+
+    /** Notes that the application waits for more messages before it settles those that it has. */
+    public void onStarved() {
+        consumer.onStarved();
+    }
+
+    /** Whether requeued messages may go to consumers of other connections. */
+    boolean isSharing() {
+        boolean isOwn = subscription == null
+                ? TemporaryDestinations.isTemporary(queue().name())
+                : !subscription.terms().isShared();
+        return !isOwn;
+    }
+
+    /**
+     * Keeps or re-locks a message that a resuming client claims, ordered after the deliveries that stay in flight.
+     *
+     * <p>While the reservation lasts, a message that no longer exists must have been acknowledged by this client, since
+     * no other could receive it. Once the reservation has ended, another client may have acknowledged it.
+     *
+     * @param hasReservationEnded whether the messages were requeued after the client received them
+     * @return false if the client must discard the message
+     */
+    boolean claim(long deliveryId, long messageNumber, boolean hasReservationEnded) {
+        if (subscription != null && subscription.isEnded() || consumer.hasInFlight(deliveryId, messageNumber)) {
+            return true;
+        } else if (hasReservationEnded && !consumer.queue().awaitedHolders().isEmpty()) {
+            // One of the connections awaited after a restart may have received the message meanwhile.
+            return false;
+        } else if (hasReservationEnded && (consumer.isStandby() || HeldMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
+            // Another consumer has taken over the exclusive queue or the message's group.
+            return false;
+        }
+        MessageClaimResult state = HeldMessageLocks.lockHeld(consumer.queue(), messageNumber, (chunk, index) -> {
+            requeueUndelivered(deliveryId, Long.MAX_VALUE);
+            consumer.hold(deliveryId, chunk, index);
+            if (hasReservationEnded && chunk.deliveryCount(index) == 0) {
+                // Count the earlier delivery to this client, so that a redelivery is marked as one.
+                chunk.countDelivery(index);
+            }
+        });
+        return state == MessageClaimResult.LOCKED || state == MessageClaimResult.GONE && !hasReservationEnded;
+    }
+
+    /** Delivers the messages available now, then revokes the remaining credit if requested. */
+    void poll(boolean endsCredit, Runnable onDone) {
+        deliveries.afterTurn(queue(), () -> {
+            if (endsCredit) {
+                consumer.clearCredit();
+            }
+            onDone.run();
+        });
+    }
+
+    /** Whether the consumer receives messages as soon as it has credit. */
+    boolean isActive() {
+        return consumer.isActive();
+    }
+
+    /** Requeues any in-flight deliveries in the inclusive range, as not yet delivered to the application. */
+    public void requeueUndelivered(long from, long to) {
+        if (consumer.hasAnyInFlight(from, to)) {
+            requeue(from, to, RedeliveryHandler.RequeueReason.UNSEEN);
+        }
+    }
+
+    void activate() {
+        if (!isClosed) {
+            consumer.activate();
+        }
+    }
+
+    public void addCredit(long messages, long bytes) {
+        consumer.addCredit(messages, bytes);
+    }
+
+    void clearCredit() {
+        consumer.clearCredit();
+    }
+
+    void requestDispatch() {
+        consumer.queue().enqueueConsumer(consumer);
+    }
+
+    void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
+        consumer.takeInFlight(from, to, visitor);
+    }
+
+    void requeue(long from, long to, RedeliveryHandler.RequeueReason reason) {
+        deliveries.redelivery().requeue(consumer, from, to, reason);
+    }
+
+    /** Handles the client's report that a message expired before it reached the application. */
+    public void expire(long deliveryId) {
+        deliveries.expire(consumer, deliveryId);
+    }
+
+    /**
+     * Takes over a delivery from another consumer of the same queue; does nothing if that consumer no longer has it.
+     */
+    void load(BrokerConsumer from, long id, long ownId) {
+        from.takeInFlight(id, id, (chunk, index) -> consumer.hold(ownId, chunk, index));
+    }
+
+    /**
+     * Whether the deliveries were loaded. If so, they may not have reached the application although the consumer is
+     * closed.
+     */
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Whether the consumer is closed and has no unacknowledged deliveries. */
+    boolean isClosedAndSettled() {
+        return isClosed && consumer.inFlightCount() == 0;
+    }
+
+    /**
+     * Stops delivery. Messages that reached the application stay locked until the session settles them; the rest are
+     * requeued.
+     */
+    void close(long deliveredTo) {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        consumer.queue().detach(consumer);
+        if (deliveredTo != Long.MAX_VALUE) {
+            requeue(deliveredTo + 1, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+        }
+        if (subscription != null) {
+            subscription.onClosed();
+        }
+    }
+
+    /** Removes the closed, fully settled consumer from its subscription. */
+    void leaveSubscription() {
+        if (subscription != null) {
+            subscription.leave(consumer);
+        }
+    }
+
+    @Override
+    public int prefetch() {
+        return (int) sinceMs + traceSlot + (traceEvent == null ? 1 : 0);
+    }
+
+    /**
+     * After a resume nothing is delivered until the client has reopened the consumer, which resets the delivery ids.
+     */
+    @Override
+    public boolean isWritable() {
+        ClientSocket peer = connection.peer();
+        return peer != null && generation == connection.generation() && peer.isWritable();
+    }
+
+    @Override
+    public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
+        if (sampledId == 0) {
+            sampledId = deliveryId;
+            sampledNs = System.nanoTime();
+        }
+        if (traceEvent == null) {
+            traceEvent = new DeliveryTrace.DeliveryTraceEvent(queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
+        }
+        traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(index), traceEvent, traceSlot);
+        boolean isAgain = subscription != null && subscription.isHistorical(chunk.number(index));
+        QueuedMessageReader message = isAgain ? deliveries.readHistoryForDelivery(chunk, index) : deliveries.readForDelivery(chunk, index);
+        BrokerFrameEncoder.DeliveryFields fields = new BrokerFrameEncoder.DeliveryFields(
+                number,
+                deliveryId,
+                chunk.number(index),
+                chunk.deliveryCount(index) + 1,
+                message.isPersistent(),
+                chunk.group(index));
+        frames.delivery(connection.peer(), fields, message);
+    }
+
+    /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */
+    private String describeClient() {
+        StringBuilder text = new StringBuilder("address=").append(connection.address());
+        String[] others = {
+            "clientId", connection.clientId(), "user", connection.userName(), "name", connection.displayName(),
+        };
+        for (int i = 0; i < others.length; i += 2) {
+            if (!others[i + 1].isEmpty()) {
+                text.append(' ').append(others[i]).append('=').append(others[i + 1]);
+            }
+        }
+        return text.append(" connection=").append(connection.id()).toString();
+    }
+
+    void audit(StateAudit audit) {
+        if (!isClosed) {
+            audit.addConsumer(queue());
+        }
+        consumer.forEachInFlight(audit::addInFlight);
+    }
+}

@@ -1,0 +1,183 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.transaction.XaBranchParticipant;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The broker's side of a JMS session: its producer identity, consumers and open transaction. Event loop only.
+ *
+ * <p>Sends go through {@link SendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
+ * through {@link SessionAcknowledger}. {@link SessionConfirmer} reports their outcomes to the client.
+ */
+public final class BrokerSession implements XaBranchParticipant {
+    private final SenderIdentity sender;
+    private final int number;
+    private final long producerId;
+    private final EffectWriter effects;
+    private final ProducerSequences producers;
+    private final XaBranchAssociations branches;
+    private final BrokerFrameEncoder frames;
+    private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
+    private final TransactionSendBuffer transaction;
+    private final ProducerCredit credit;
+    private final BlockedSendQueue blocked;
+    private final SessionConfirmer confirmer;
+    private final SessionAcknowledger acknowledger;
+    private final SendPipeline sendPipeline;
+    private final LocalTransactionCommitter committer;
+
+    private XaBranchAssociations.XaAssociation association;
+
+    private int generation;
+    /** The generation in which the open was last confirmed to the client. */
+    private int confirmedGeneration = -1;
+
+    BrokerSession(SessionDependencies service, BrokerConnection connection, int number, long producerId) {
+        this.sender = connection.sender();
+        this.number = number;
+        this.producerId = producerId;
+        this.effects = service.state().effects();
+        this.producers = service.state().producers();
+        this.branches = service.branches();
+        this.frames = service.frames();
+        this.transaction = new TransactionSendBuffer(service.space());
+        this.credit = new ProducerCredit(service, number, connection::write);
+        this.blocked = new BlockedSendQueue(service.loop());
+        this.confirmer =
+                new SessionConfirmer(service, connection.socket(), connection.totals(), number, producerId, credit);
+        this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
+        SessionProducer producer = new SessionProducer(number, producerId, sender, transaction, credit, blocked, confirmer);
+        SendAdmission admission = new SendAdmission(service.throttle(), acknowledger::hasUnacknowledged);
+        this.sendPipeline = new SendPipeline(service, producer, connection.permissions(), admission);
+        this.committer = new LocalTransactionCommitter(service, producer, acknowledger);
+    }
+
+    int number() {
+        return number;
+    }
+
+    @Override
+    public long producerId() {
+        return producerId;
+    }
+
+    public SendPipeline sendPipeline() {
+        return sendPipeline;
+    }
+
+    public LocalTransactionCommitter committer() {
+        return committer;
+    }
+
+    public SessionAcknowledger acknowledger() {
+        return acknowledger;
+    }
+
+    BlockedSendQueue blocked() {
+        return blocked;
+    }
+
+    @Override
+    public SenderIdentity sender() {
+        return sender;
+    }
+
+    @Override
+    public TransactionSendBuffer transaction() {
+        return transaction;
+    }
+
+    @Override
+    public XaBranchAssociations.XaAssociation association() {
+        return association;
+    }
+
+    @Override
+    public void associate(XaBranchAssociations.XaAssociation newAssociation) {
+        association = newAssociation;
+    }
+
+    /** Returns the connection generation in which the session was last opened. */
+    int generation() {
+        return generation;
+    }
+
+    public Int2ObjectHashMap<BrokerConsumer> consumers() {
+        return consumers;
+    }
+
+    /** Opens the session, or reopens it after a resume. The client then resends everything unconfirmed. */
+    void open(long request, int newGeneration, long sendTimeoutMs) {
+        generation = newGeneration;
+        transaction.clear();
+        branches.onReopened(this);
+        producers.adopt(producerId);
+        blocked.begin(sendTimeoutMs);
+        sendPipeline.requireConfirmationsNearLimit();
+        long granted = credit.begin();
+        long lastSequence = producers.lastSequence(producerId);
+        Map<Long, ErrorCode> rejected = Map.copyOf(producers.rejections(producerId));
+        // The response promises that the last sequence is durable, so it must wait for that.
+        afterDurable(peer -> {
+            frames.sessionOpened(peer, request, number, lastSequence, granted, rejected);
+            confirmedGeneration = newGeneration;
+        });
+    }
+
+    /** Whether the open has been confirmed to the client on its current socket. */
+    boolean isOpenConfirmed() {
+        return confirmedGeneration == generation;
+    }
+
+    /** Responds to the client once everything appended so far is durable. */
+    void afterDurable(Consumer<ClientSocket> response) {
+        confirmer.afterDurable(response);
+    }
+
+    @Override
+    public void transferTo(DeliveryIdRange range, XaBranchWork work) {
+        acknowledger.take(range, work);
+    }
+
+    @Override
+    public void requeue(DeliveryIdRange range) {
+        acknowledger.giveBack(range);
+    }
+
+    /**
+     * Discards the transaction and requeues all unacknowledged deliveries, for a rollback or a recover.
+     *
+     * @param delivered for each consumer, the last delivery that reached the application
+     */
+    public void recover(Iterable<DeliveryIdRange> delivered) {
+        transaction.clear();
+        acknowledger.recover(delivered);
+    }
+
+    /** Releases the session's resources. The client can still resume it while its producer is retained. */
+    void release() {
+        producers.abandon(producerId, branches.store().nowMs());
+        transaction.clear();
+        branches.onEnded(this);
+        credit.release();
+        blocked.clear();
+    }
+
+    /** Discards the producer's sequences, because the client will not resume this session. */
+    void forgetProducer() {
+        if (producers.forget(producerId)) {
+            effects.producerForgotten(producerId);
+        }
+    }
+}

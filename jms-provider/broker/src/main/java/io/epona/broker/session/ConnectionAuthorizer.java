@@ -1,0 +1,166 @@
+package io.epona.broker.session;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.report.ReportAuthorizer;
+import io.epona.broker.users.AuditLog;
+import io.epona.broker.users.AuthorizationDecision;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.broker.users.User;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Checks the permissions of one connection's user, and audits denials. Event loop only. */
+public final class ConnectionAuthorizer implements DestinationAuthorizer, ReportAuthorizer {
+    /** The maximum size of each cache. */
+    private static final int CACHE_LIMIT = 1_000;
+
+    private final AccessControl access;
+    private final HeapBudget heap;
+    private final Supplier<String> address;
+    private User user;
+    private final Set<String> sendQueues = new HashSet<>();
+    private final Set<String> sendTopics = new HashSet<>();
+
+    /** The denials already audited, so that each is logged once. */
+    private final Set<String> auditedDenials = new HashSet<>();
+
+    /** @param user null for an anonymous client */
+    ConnectionAuthorizer(AccessControl access, HeapBudget heap, User user, Supplier<String> address) {
+        this.access = access;
+        this.heap = heap;
+        this.address = address;
+        this.user = user;
+    }
+
+    /** Returns null for an anonymous client. */
+    User user() {
+        return user;
+    }
+
+    /**
+     * Applies reloaded users and permissions, and clears the caches.
+     *
+     * @return whether the client may still send to every destination that it has used
+     */
+    boolean change(User newUser) {
+        user = newUser;
+        boolean mayStillSend = sendQueues.stream().allMatch(name -> has(Permission.SEND, PermissionScope.queue(name)))
+                && sendTopics.stream().allMatch(name -> has(Permission.SEND, PermissionScope.topic(name)));
+        sendQueues.clear();
+        sendTopics.clear();
+        auditedDenials.clear();
+        return mayStillSend;
+    }
+
+    /** Returns the scope of the permission that consuming from a queue requires. */
+    static PermissionScope scopeOf(MessageQueue queue) {
+        String destination = queue.fullName().destination();
+        return queue.fullName().isTopic() ? PermissionScope.topic(destination) : PermissionScope.queue(destination);
+    }
+
+    /** Writes an action of this client to the audit log; see {@link AuditLog#log}. */
+    public void audit(String event, Object... details) {
+        AuditLog.log(event, user == null ? null : user.name(), address.get(), details);
+    }
+
+    /** Returns the user name for logs and errors. */
+    String userName() {
+        return user == null ? "nobody" : user.name();
+    }
+
+    /** Whether the client has the permission. */
+    public boolean has(Permission permission, PermissionScope scope) {
+        return access.users().decide(user, permission, scope).isAllowed();
+    }
+
+    /** Whether the client may read all reports and metrics. */
+    public boolean isMonitor() {
+        return access.users().isMonitor(user);
+    }
+
+    @Override
+    public boolean mayMonitor(PermissionScope destination) {
+        return isMonitor() || has(Permission.ADMINISTER, destination);
+    }
+
+    @Override
+    public boolean mayReadMessages(PermissionScope destination) {
+        // Every user has permissions on a temporary destination, but only its owner may read from it.
+        return has(Permission.ADMINISTER, destination)
+                || isMonitor() && !destination.isTemporary() && has(readPermission(destination), destination);
+    }
+
+    @Override
+    public boolean mayTrace(PermissionScope destination) {
+        return has(Permission.ADMINISTER, destination)
+                || !access.users()
+                        .decide(user, readPermission(destination), destination)
+                        .isDeniedByRule();
+    }
+
+    private static Permission readPermission(PermissionScope destination) {
+        return destination.kind() == PermissionScope.Kind.TOPIC ? Permission.RECEIVE : Permission.BROWSE;
+    }
+
+    @Override
+    public void require(Permission permission, PermissionScope scope) throws RejectedException {
+        AuthorizationDecision decision = access.users().decide(user, permission, scope);
+        if (!decision.isAllowed()) {
+            auditDenial(permission, scope, decision);
+            throw new RejectedException(
+                    ErrorCode.NOT_AUTHORIZED,
+                    "not allowed: user=" + userName() + " right=" + permission.label() + " destination=" + scope + " "
+                            + decision.describe());
+        }
+    }
+
+    private void auditDenial(Permission permission, PermissionScope scope, AuthorizationDecision decision) {
+        if (auditedDenials.size() >= CACHE_LIMIT) {
+            auditedDenials.clear();
+        }
+        if (scope.name().length() > Protocol.MAX_NAME_LENGTH || auditedDenials.add(permission.label() + " " + scope)) {
+            audit("refused", "right", permission.label(), "destination", scope, "reason", decision.describe());
+        }
+    }
+
+    @Override
+    public void checkSend(String name, boolean isQueue) throws RejectedException {
+        if (!access.users().hasRights()) {
+            return;
+        }
+        Set<String> known = isQueue ? sendQueues : sendTopics;
+        if (!known.contains(name)) {
+            require(Permission.SEND, isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
+            if (known.size() >= CACHE_LIMIT) {
+                known.clear();
+            }
+            // A longer name is rejected next, and must not take up memory.
+            if (name.length() <= Protocol.MAX_NAME_LENGTH) {
+                known.add(name);
+            }
+        }
+    }
+
+    /** Rejects a request for something that outlives the client and exceeds the heap budget. */
+    public void checkRoomFor(long bytes) throws RejectedException {
+        heap.charge(HeapBudget.Use.STORAGE, bytes);
+    }
+
+    @Override
+    public void checkCreation(String name, boolean isQueue) throws RejectedException {
+        if (access.users().hasRights()) {
+            require(Permission.CREATE, isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
+        }
+        checkRoomFor(HeapSizes.ofDestination(name));
+        audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
+    }
+}

@@ -1,0 +1,335 @@
+package io.epona.broker.session;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapBudget;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournaledState;
+import io.epona.broker.store.StateAudit;
+import io.epona.broker.users.User;
+import io.epona.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
+public final class ConnectionRegistry implements JournaledState {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionRegistry.class);
+
+    /** The approximate size of a consumer's attachment record. */
+    private static final int RECORD_LENGTH = 48;
+
+    private final SessionDependencies service;
+    private final CoreSettings settings;
+    private final AccessControl access;
+    private final BrokerEventLoop loop;
+    private final BrokerFrameEncoder frames;
+    private final TemporaryDestinationHandler temporaryRequests;
+    private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
+    private final ConnectionTotals totals;
+    private final Map<String, BrokerConnection> byClientId = new HashMap<>();
+    private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
+    private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
+    private int lastNumber;
+
+    public ConnectionRegistry(SessionDependencies service) {
+        this.service = service;
+        this.settings = service.settings();
+        this.access = service.access();
+        this.loop = service.loop();
+        this.frames = service.frames();
+        totals = new ConnectionTotals(this::slowestAt, service.throttle().heap());
+        temporaryRequests = new TemporaryDestinationHandler(service.state().destinations(), service.deliveries());
+    }
+
+    private String slowestAt(MessageQueue queue) {
+        String slowest = "none";
+        long slowestMs = Long.MAX_VALUE;
+        long nowMs = service.nowMs();
+        for (BrokerConnection connection : queue.consumerCount() == 0 ? List.<BrokerConnection>of() : byId.values()) {
+            for (BrokerConsumer consumer : connection.consumers().all()) {
+                long busyMs = Math.max(consumer.sinceMs(), consumer.acknowledgedMs(nowMs));
+                if (consumer.queue() == queue && !consumer.isClosed() && busyMs < slowestMs) {
+                    slowestMs = busyMs;
+                    slowest = connection.name() + " address=" + connection.address() + " unacknowledged="
+                            + consumer.unacknowledgedCount() + " silentMs=" + Math.max(0, nowMs - busyMs);
+                }
+            }
+        }
+        return slowest;
+    }
+
+    /** The connection that a handshake created or resumed. */
+    public record AdmittedConnection(BrokerConnection connection, boolean isResumed) {}
+
+    /**
+     * Creates or resumes a connection.
+     *
+     * @param user null for an anonymous client
+     * @param name the name that the client gave the connection
+     */
+    public AdmittedConnection admit(ClientSocket peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
+            throws RejectedException {
+        BrokerConnection known = byId.get(id);
+        if (known != null && known.user() != user) {
+            throw new RejectedException(ErrorCode.AUTHENTICATION_FAILED, "connection belongs to another user");
+        }
+        if (!peer.isWithinSocketBudget(ConnectionTotals.isAdministrator(user, peer))) {
+            throw new RejectedException(
+                    ErrorCode.TOO_MANY_CONNECTIONS,
+                    "too many sockets for the open file limit or the heap: budget="
+                            + socketUsage().socketBudget());
+        }
+        if (known != null && (!isResuming || !known.clientId().equals(clientId))) {
+            closeAndRemove(known, false);
+            known = null;
+        }
+        if (known == null) {
+            checkRoom();
+            totals.admitConnection(user, peer);
+            freeClientId(clientId);
+            BrokerConnection connection = new BrokerConnection(service, totals, ++lastNumber, user, id, clientId);
+            byId.put(id, connection);
+            byNumber.put(connection.number(), connection);
+            if (!clientId.isEmpty()) {
+                byClientId.put(clientId, connection);
+            }
+            connection.attach(peer, name);
+            return new AdmittedConnection(connection, false);
+        }
+        dropPreviousSocket(known);
+        known.attach(peer, name);
+        return new AdmittedConnection(known, true);
+    }
+
+    private void checkRoom() throws RejectedException {
+        int limit = settings.limits().connections();
+        if (byId.size() >= limit) {
+            throw new RejectedException(
+                    ErrorCode.TOO_MANY_CONNECTIONS, "too many connections: count=" + byId.size() + " limit=" + limit);
+        }
+    }
+
+    /** A detached connection gives up its client id: the same application has presumably been restarted. */
+    private void freeClientId(String clientId) throws RejectedException {
+        BrokerConnection holder = byClientId.get(clientId);
+        if (holder != null) {
+            if (holder.peer() != null) {
+                throw new RejectedException(
+                        ErrorCode.CLIENT_ID_IN_USE,
+                        "client id in use: clientId=" + clientId + " by="
+                                + holder.peer().remoteAddress());
+            }
+            closeAndRemove(holder, false);
+        }
+    }
+
+    private void dropPreviousSocket(BrokerConnection connection) {
+        BrokerEventLoop.Timer timer = graceTimers.remove(connection);
+        if (timer != null) {
+            timer.cancel();
+        }
+        ClientSocket former = connection.peer();
+        if (former != null) {
+            frames.disconnect(former, ErrorCode.TAKEN_OVER, "the same client has connected again");
+            former.close();
+        }
+    }
+
+    /**
+     * Handles a socket that closed without a disconnect. The connection keeps its messages for the resume grace period.
+     */
+    public void detach(BrokerConnection connection, ClientSocket peer) {
+        if (connection.peer() != peer) {
+            return;
+        }
+        connection.detach();
+        int graceMs = settings.resumeGraceMs();
+        LOGGER.info("connection lost: client={} peer={} graceMs={}", connection.name(), peer.remoteAddress(), graceMs);
+        graceTimers.put(connection, loop.schedule(graceMs, () -> abandon(connection)));
+    }
+
+    private void abandon(BrokerConnection connection) {
+        if (connection.peer() == null && byId.get(connection.id()) == connection) {
+            LOGGER.info("connection abandoned after the resume grace period: client={}", connection.name());
+            closeAndRemove(connection, false);
+        }
+    }
+
+    /** Closes a connection and requeues its unacknowledged messages. */
+    public void closeAndRemove(BrokerConnection connection, boolean isOrderly) {
+        dropPreviousSocket(connection);
+        connection.close(isOrderly);
+        temporaryRequests.deleteAllOf(connection);
+        byId.remove(connection.id(), connection);
+        byNumber.remove(connection.number(), connection);
+        byClientId.remove(connection.clientId(), connection);
+    }
+
+    /** Returns the connections from the given number on, in creation order. */
+    Collection<BrokerConnection> from(int number) {
+        return byNumber.tailMap(number, true).values();
+    }
+
+    /**
+     * Closes a connection permanently at an administrator's request, and requeues its unacknowledged messages.
+     *
+     * @param id the connection id as reports show it
+     */
+    public void close(String id) throws RejectedException {
+        // Transaction listings show the id as a UUID, with dashes.
+        String plain = id.replace("-", "");
+        BrokerConnection connection = byId.values().stream()
+                .filter(each -> each.id().toString().replace("-", "").equalsIgnoreCase(plain))
+                .findFirst()
+                .orElseThrow(() -> new RejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
+        LOGGER.warn("connection closed by an administrator: client={}", connection.name());
+        ClientSocket peer = connection.peer();
+        if (peer != null) {
+            frames.disconnect(peer, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
+            peer.close();
+            connection.detach();
+        }
+        closeAndRemove(connection, false);
+    }
+
+    /** Adds the connections, sessions and consumers to a heap census. */
+    public void count(HeapBudget.Tally tally) {
+        for (BrokerConnection connection : byId.values()) {
+            tally.addClient(HeapSizes.CONNECTION
+                    + HeapSizes.ofName(connection.clientId())
+                    + (long) HeapSizes.SESSION * connection.sessions().size());
+            for (BrokerConsumer consumer : connection.consumers().all()) {
+                tally.addClient(HeapSizes.CONSUMER + HeapSizes.ofSelector(consumer.selector()));
+            }
+        }
+    }
+
+    public BrokerEventLoop.SocketUsage socketUsage() {
+        return loop.socketUsage();
+    }
+
+    /** Returns the number of connections, including detached ones. */
+    public int count() {
+        return byId.size();
+    }
+
+    /** Returns the number of detached connections that may still resume. */
+    public int lostCount() {
+        return graceTimers.size();
+    }
+
+    /** Returns the number of sessions of all connections. */
+    public int sessionCount() {
+        return totals.sessions();
+    }
+
+    /** Returns the number of consumers of all connections, including closed ones with unacknowledged messages. */
+    public int consumerCount() {
+        return totals.consumers();
+    }
+
+    /**
+     * Returns how many requests have failed with an exception that {@link RequestFailureGuard} caught, since the broker
+     * started.
+     */
+    public long failedRequestCount() {
+        return totals.failedRequests();
+    }
+
+    /** Whether the connection exists and the journal records that it may hold messages of the queue. */
+    public boolean isAttached(ConnectionId id, MessageQueue queue) {
+        BrokerConnection connection = byId.get(id);
+        return connection != null && connection.attachments().isAttached(queue);
+    }
+
+    /**
+     * Closes the consumers of a deleted queue. Their clients reconnect, and then learn whether they can reopen them.
+     */
+    public void dropConsumers(MessageQueue queue) {
+        for (BrokerConnection connection : List.copyOf(byId.values())) {
+            if (connection.consumers().dropAll(each -> each == queue)) {
+                connection.write(peer -> {
+                    frames.disconnect(peer, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
+                    peer.close();
+                });
+            }
+        }
+    }
+
+    /**
+     * Applies a change of users or permissions by disconnecting the affected clients. Such a client reconnects
+     * automatically and then learns what is no longer permitted, or fails to log in if its user was removed or its
+     * password changed.
+     */
+    public void onUsersChanged() {
+        for (BrokerConnection connection : List.copyOf(byId.values())) {
+            String reason = connection.onUsersChanged(access.users());
+            if (reason != null) {
+                connection.write(peer -> {
+                    frames.disconnect(peer, ErrorCode.NOT_AUTHORIZED, reason);
+                    peer.close();
+                });
+            }
+        }
+    }
+
+    /** Returns the writers of each connection's queue attachments. */
+    @Override
+    public List<Consumer<EffectWriter>> checkpointSteps() {
+        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+        byId.values().forEach(connection -> statements.add(connection.attachments()::recordAttachments));
+        return statements;
+    }
+
+    @Override
+    public boolean rewriteBefore(long position, EffectWriter effects, int limit) {
+        byId.values().forEach(connection -> connection.attachments().recordAttachmentsAgain(position));
+        return true;
+    }
+
+    @Override
+    public long recordedLength() {
+        return (long) RECORD_LENGTH * totals.consumers();
+    }
+
+    /** Disconnects all clients at broker shutdown. */
+    public void closeAll(ErrorCode code, String reason) {
+        for (BrokerConnection connection : byId.values()) {
+            connection.write(peer -> {
+                frames.disconnect(peer, code, reason);
+                peer.close();
+            });
+        }
+    }
+
+    /** Adds the references held by sessions and consumers to the audit, and verifies their totals. */
+    public void audit(StateAudit audit) {
+        long sessionCount = 0;
+        long consumerCount = 0;
+        for (BrokerConnection connection : byId.values()) {
+            for (BrokerSession session : connection.sessions()) {
+                session.transaction().audit(audit);
+                session.blocked().audit(audit);
+                session.consumers().values().forEach(consumer -> consumer.audit(audit));
+                sessionCount++;
+                consumerCount += session.consumers().size();
+            }
+        }
+        audit.compare("session total differs:", totals.sessions(), sessionCount);
+        audit.compare("consumer total differs:", totals.consumers(), consumerCount);
+    }
+}

@@ -1,0 +1,399 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.SubscriptionDefinition;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.past.HistoryReader;
+import io.epona.broker.past.CatchUpCoordinator;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Beginning;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+
+/** Opens and resumes consumers, and deletes durable subscriptions. Event loop only. */
+public final class ConsumerRequestHandler {
+    private static final long MAX_DELIVERY_ID = Long.MAX_VALUE / 2;
+
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final CatchUpCoordinator catchUp;
+    private final XaBranchAssociations branches;
+    private final ResponseSender responses;
+    private final NonDurableSubscriptionRegistry volatileSubscriptions;
+
+    /** @param pace the backpressure with which new non-durable subscriptions register */
+    public ConsumerRequestHandler(
+            BrokerState state,
+            DeliveryScheduler deliveries,
+            CatchUpCoordinator catchUp,
+            XaBranchAssociations branches,
+            TopicBackpressure pace,
+            ResponseSender responses) {
+        this.state = state;
+        this.deliveries = deliveries;
+        this.catchUp = catchUp;
+        this.branches = branches;
+        this.responses = responses;
+        volatileSubscriptions = new NonDurableSubscriptionRegistry(state.destinations(), deliveries, catchUp, pace);
+    }
+
+    /**
+     * The kind of consumer. The subscription flags apply only to topics.
+     *
+     * @param from the start position if a subscription is created, see {@link Beginning#position}
+     */
+    public record ConsumerKind(boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, long from) {}
+
+    /**
+     * The options that affect dispatch to a consumer.
+     *
+     * @param priority consumers with a higher priority receive messages first
+     * @param loads whether its deliveries are loaded into several sessions
+     * @param reportsStarvation whether the client reports when its application waits for more messages before settling
+     */
+    public record DispatchOptions(int priority, boolean loads, boolean reportsStarvation) {}
+
+    /**
+     * A request to open a consumer.
+     *
+     * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
+     */
+    public record OpenRequest(
+            long request,
+            int session,
+            int consumer,
+            ConsumerKind kind,
+            DispatchOptions options,
+            boolean isResumed,
+            long nextDeliveryId,
+            long heldMore,
+            String destination,
+            String subscription,
+            String selector) {}
+
+    /**
+     * Opens a consumer.
+     *
+     * @param held pairs of delivery id and message number that a resuming client claims
+     */
+    public void open(BrokerConnection connection, OpenRequest request, LongArrayList held) throws RejectedException {
+        BrokerSession session = connection.session(request.session());
+        BrokerConsumer known = connection.consumers().find(request.consumer());
+        if (known != null && (!request.isResumed() || known.session() != session)) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + request.consumer());
+        }
+        BrokerConsumer consumer = known != null ? known : add(connection, session, request);
+        long nextDeliveryId = Math.max(1, request.nextDeliveryId());
+        if (nextDeliveryId > MAX_DELIVERY_ID) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "delivery id is out of range: consumer=" + request.consumer() + " nextDeliveryId="
+                            + nextDeliveryId);
+        }
+        consumer.reopen(nextDeliveryId);
+        consumer.setPriority(request.options().priority());
+        consumer.configureGroups(request.options().loads(), request.options().reportsStarvation());
+        // The reservation has ended if the broker abandoned the connection, or if it resumed too late after a restart.
+        boolean hasReservationEnded = known == null
+                && request.isResumed()
+                && consumer.isSharing()
+                && !consumer.queue().awaitedHolders().contains(connection.id());
+        consumer.claims().begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded);
+        claim(connection, consumer, held);
+    }
+
+    private static long countHeld(OpenRequest request, LongArrayList held) {
+        long count = held.size() / 2 + request.heldMore();
+        if (count > Protocol.MAX_IN_FLIGHT) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "too many unacknowledged deliveries: consumer=" + request.consumer() + " count=" + count + " limit="
+                            + Protocol.MAX_IN_FLIGHT);
+        }
+        return count;
+    }
+
+    /**
+     * Processes a further frame of deliveries that a resuming client claims.
+     *
+     * @param held as in {@link #open}
+     */
+    public void claimMore(BrokerConnection connection, int number, LongArrayList held) {
+        BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer == null) {
+            // The open was rejected or the queue was deleted, and the client has been notified.
+            return;
+        } else if (consumer.generation() != connection.generation()
+                || consumer.claims().remaining() == 0) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "consumer is not being opened: consumer=" + number);
+        }
+        claim(connection, consumer, held);
+    }
+
+    private void claim(BrokerConnection connection, BrokerConsumer consumer, LongArrayList held) {
+        BrokerSession session = consumer.session();
+        LongArrayList rejected = new LongArrayList();
+        for (int i = 0; i < held.size(); i += 2) {
+            long number = held.getLong(i + 1);
+            if (!consumer.claims().claim(held.getLong(i), number)
+                    && !branches.holds(session, consumer.queue(), number)) {
+                rejected.addLong(held.getLong(i));
+            }
+        }
+        if (consumer.claims().remaining() == 0) {
+            consumer.claims().end();
+            respond(connection, consumer, rejected);
+        } else if (!rejected.isEmpty()) {
+            responses.frames().heldRefused(connection.peer(), consumer.number(), rejected);
+        }
+    }
+
+    /**
+     * Delivery starts once the connection's attachment to the queue is durable, so that its messages are reserved for
+     * it after a crash. For an empty queue the response itself need not wait.
+     */
+    private void respond(BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected) {
+        int generation = consumer.generation();
+        MessageQueue queue = consumer.queue();
+        boolean isPlain = queue.fullName().subscription().isEmpty();
+        if (isPlain && queue.messageCount() == 0 && consumer.session().isOpenConfirmed()) {
+            sendOpened(connection.peer(), consumer, rejected);
+            responses.afterResponseWhenDurable(() -> {
+                if (connection.generation() == generation) {
+                    consumer.activate();
+                }
+            });
+            return;
+        }
+        consumer.session().afterDurable(peer -> {
+            // After a resume the client reopens the consumer.
+            if (connection.generation() == generation) {
+                sendOpened(peer, consumer, rejected);
+                consumer.activate();
+            }
+        });
+    }
+
+    private void sendOpened(ClientSocket peer, BrokerConsumer consumer, LongArrayList rejected) {
+        ResumedDeliveryClaims holding = consumer.claims();
+        responses.frames().consumerOpened(peer, holding.request(), consumer.number(), holding.hasReservationEnded(), rejected);
+    }
+
+    /**
+     * Responds once the messages now available to a consumer have been delivered.
+     *
+     * @param endsCredit whether to revoke the consumer's remaining credit afterwards
+     */
+    public void poll(BrokerConnection connection, long request, int number, boolean endsCredit) {
+        BrokerConsumer consumer = connection.consumers().find(number);
+        int generation = connection.generation();
+        Runnable answer = () -> {
+            // After a resume the client resends the request.
+            if (connection.generation() == generation) {
+                responses.done(connection, request);
+            }
+        };
+        if (consumer == null || consumer.isClosed()) {
+            answer.run();
+        } else if (consumer.isActive()) {
+            poll(consumer, endsCredit, answer);
+        } else {
+            // The consumer becomes active once everything appended so far is durable.
+            responses.whenDurable(() -> poll(consumer, endsCredit, answer));
+        }
+    }
+
+    private void poll(BrokerConsumer consumer, boolean endsCredit, Runnable answer) {
+        catchUp.afterProgress(consumer.queue(), () -> consumer.poll(endsCredit, answer));
+    }
+
+    private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)
+            throws RejectedException {
+        admitConsumer(connection, request.kind().isTopic(), request.selector());
+        BrokerConsumer.ConsumerSource source = source(connection, request);
+        QueueName name = source.queue().fullName();
+        source.queue()
+                .setExclusive(state.destinations()
+                        .properties(name.destination(), name.isTopic())
+                        .isExclusive());
+        return connection.consumers().add(session, request.consumer(), source, request.isResumed());
+    }
+
+    /**
+     * Charges a consumer to the heap budget before anything is allocated. A topic consumer may need its own
+     * subscription.
+     */
+    private static void admitConsumer(BrokerConnection connection, boolean isOfTopic, String selector)
+            throws RejectedException {
+        if (connection.consumers().count() >= CoreSettings.MAX_PER_CONNECTION) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
+        }
+        connection.admit(HeapSizes.CONSUMER + HeapSizes.ofSelector(selector) + (isOfTopic ? HeapSizes.DESTINATION : 0));
+    }
+
+    private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RejectedException {
+        MessageSelector selector = SelectorTextParser.parse(request.selector());
+        ConsumerKind kind = request.kind();
+        state.destinations().temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
+        if (!request.destination().isEmpty()) {
+            PermissionScope scope = kind.isTopic() ? PermissionScope.topic(request.destination()) : PermissionScope.queue(request.destination());
+            connection.permissions().require(Permission.RECEIVE, scope);
+        }
+        return selector;
+    }
+
+    private BrokerConsumer.ConsumerSource source(BrokerConnection connection, OpenRequest request) throws RejectedException {
+        MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
+        ConsumerKind kind = request.kind();
+        if (!kind.isTopic()) {
+            requireNow(request);
+            MessageQueue queue = state.destinations().queue(request.destination(), connection.permissions());
+            return new BrokerConsumer.ConsumerSource(queue, null, deliveries.filter(selector));
+        }
+        if (kind.isDurable()) {
+            return new BrokerConsumer.ConsumerSource(subscription(connection, request, selector), null, null);
+        }
+        Topic topic = topic(connection, request.destination());
+        if (kind.isShared()) {
+            SubscriptionKey key = new SubscriptionKey(connection.clientId(), request.subscription());
+            return BrokerConsumer.ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
+        }
+        HistoryReader history = catchUp.openHistory(topic, selector, kind.from());
+        return BrokerConsumer.ConsumerSource.of(
+                volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), history));
+    }
+
+    /** A wildcard needs no permission to be created, but it is stored like a topic. */
+    private Topic topic(BrokerConnection connection, String name) throws RejectedException {
+        if (NamePattern.isPattern(name) && state.destinations().findTopic(name) == null) {
+            connection.permissions().checkRoomFor(HeapSizes.ofDestination(name));
+        }
+        return state.destinations().topic(name, connection.permissions());
+    }
+
+    private static void requireNow(OpenRequest request) throws RejectedException {
+        if (request.kind().from() != Beginning.NOW) {
+            throw new RejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "queue consumers cannot have a start position: queue="
+                            + request.destination() + " remedy=\"epona messages replay\"");
+        }
+    }
+
+    private MessageQueue subscription(BrokerConnection connection, OpenRequest request, MessageSelector selector)
+            throws RejectedException {
+        boolean isShared = request.kind().isShared();
+        boolean isNoLocal = request.kind().isNoLocal() && !isShared;
+        SubscriptionKey key = key(connection, request);
+        DurableSubscription known = state.destinations().subscription(key);
+        if (known == null && request.destination().isEmpty()) {
+            throw new RejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
+        }
+        if (known != null) {
+            requireReceive(connection, known);
+        }
+        if (TemporaryDestinations.isTemporary(request.destination())) {
+            throw new RejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "a temporary topic has no durable subscriptions: topic=" + request.destination());
+        }
+        if (known != null && known.terms().isShared() != isShared) {
+            throw new RejectedException(
+                    ErrorCode.SUBSCRIPTION_MISMATCH,
+                    "durable subscription exists with a different shared flag: " + key.describe() + " shared="
+                            + known.terms().isShared());
+        }
+        boolean isSame = known != null
+                && (request.destination().isEmpty()
+                        || known.terms().isSame(request.destination(), request.selector(), isNoLocal));
+        if (known != null && !(isShared && isSame)) {
+            checkFree(connection, request, known);
+        }
+        if (isSame) {
+            return known.queue();
+        }
+        connection
+                .permissions()
+                .checkRoomFor(HeapSizes.ofDestination(key.name()) + HeapSizes.ofSelector(request.selector()));
+        Topic topic = topic(connection, request.destination());
+        HistoryReader history = catchUp.openHistory(topic, selector, request.kind().from());
+        if (known != null) {
+            delete(known);
+        }
+        return catchUp.create(key, new SubscriptionDefinition(topic, selector, isShared, isNoLocal), history);
+    }
+
+    private static void checkFree(BrokerConnection connection, OpenRequest request, DurableSubscription known)
+            throws RejectedException {
+        // A resuming client also reopens closed consumers with unsettled messages, so it may briefly have two on one
+        // subscription.
+        boolean isOwn = request.isResumed() && connection.consumers().isConsuming(known.queue());
+        if (!isOwn && known.queue().consumerCount() > 0) {
+            throw new RejectedException(
+                    ErrorCode.SUBSCRIPTION_IN_USE,
+                    "subscription has a consumer: " + known.key().describe());
+        }
+    }
+
+    /** Deletes a durable subscription, shared or unshared. */
+    public void unsubscribe(BrokerConnection connection, String name) throws RejectedException {
+        SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
+        DurableSubscription known = state.destinations().subscription(key);
+        if (known == null) {
+            throw new RejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
+        }
+        requireReceive(connection, known);
+        delete(known);
+    }
+
+    /** Any user who may receive from the topic may use the subscription, whoever created it. */
+    private static void requireReceive(BrokerConnection connection, DurableSubscription subscription)
+            throws RejectedException {
+        connection
+                .permissions()
+                .require(Permission.RECEIVE, PermissionScope.topic(subscription.terms().topic().name()));
+    }
+
+    /** An in-flight message could not be settled once its subscription is deleted. */
+    private void delete(DurableSubscription subscription) throws RejectedException {
+        if (!subscription.queue().isIdle()) {
+            throw new RejectedException(
+                    ErrorCode.SUBSCRIPTION_IN_USE,
+                    "subscription has a consumer or messages in flight: "
+                            + subscription.key().describe());
+        }
+        deliveries.discard(subscription.queue());
+        state.destinations().deleteSubscription(subscription);
+    }
+
+    /** Only a shared subscription may lack a client id. */
+    private static SubscriptionKey key(BrokerConnection connection, OpenRequest request) throws RejectedException {
+        if (connection.clientId().isEmpty() && !request.kind().isShared()) {
+            throw new RejectedException(
+                    ErrorCode.CLIENT_ID_REQUIRED,
+                    "a durable subscription needs a client id, unless it is shared: subscription="
+                            + request.subscription());
+        }
+        return new SubscriptionKey(connection.clientId(), request.subscription());
+    }
+}

@@ -1,0 +1,108 @@
+package io.epona.broker.session;
+
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.SubscriptionDefinition;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueConsumer;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** A non-durable subscription, which exists as long as it has an open consumer. */
+final class NonDurableSubscription implements TopicBackpressure.Subscriber {
+    private final SubscriptionDefinition terms;
+    private final MessageQueue queue;
+    private final DeliveryScheduler deliveries;
+    private final Runnable onEnd;
+    /** The consumers, including closed ones that still have messages in flight. */
+    private final Set<QueueConsumer> members = new LinkedHashSet<>();
+
+    /** Supplies the number of the last historical message; null if the subscription did not start in history. */
+    private LongSupplier historyEnd;
+
+    private boolean isEnded;
+    /**
+     * Non-transacted acknowledgements in the current interval, its start, and the count for the previous interval; see
+     * {@link TopicBackpressure}.
+     */
+    private long taken;
+
+    private long takenSinceNs;
+    private long takenBefore;
+
+    /** @param onEnd runs after the subscription has been removed from its topic */
+    NonDurableSubscription(SubscriptionDefinition terms, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
+        this.terms = terms;
+        this.queue = queue;
+        this.deliveries = deliveries;
+        this.onEnd = onEnd;
+    }
+
+    /** Marks messages up to a number as historical. That number is known once the subscription has caught up. */
+    void startInHistory(LongSupplier newPastEnd) {
+        historyEnd = newPastEnd;
+        deliveries.setDeliversHistory(queue, true);
+    }
+
+    /** Whether a message is historical and must be marked as replayed. */
+    boolean isHistorical(long number) {
+        if (historyEnd != null && number > historyEnd.getAsLong()) {
+            // Requeued messages keep their position, so a few historical ones may still follow.
+            deliveries.setDeliversHistory(queue, false);
+            return false;
+        }
+        return historyEnd != null;
+    }
+
+    SubscriptionDefinition terms() {
+        return terms;
+    }
+
+    MessageQueue queue() {
+        return queue;
+    }
+
+    void join(QueueConsumer consumer) {
+        members.add(consumer);
+    }
+
+    void leave(QueueConsumer consumer) {
+        members.remove(consumer);
+    }
+
+    /** Counts messages acknowledged outside transactions. */
+    void onAcknowledged(long count) {
+        taken += count;
+    }
+
+    @Override
+    public long consumedPerInterval(long nowNs, long spanNs) {
+        long passedNs = nowNs - takenSinceNs;
+        if (passedNs >= spanNs) {
+            takenBefore = (long) ((double) taken * spanNs / passedNs);
+            taken = 0;
+            takenSinceNs = nowNs;
+        }
+        return takenBefore;
+    }
+
+    /** Whether the subscription has ended and its queue is discarded. */
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    /** Ends the subscription if the consumer that has just closed was the last. */
+    void onClosed() {
+        if (queue.consumerCount() == 0) {
+            terms.topic().remove(queue);
+            for (QueueConsumer member : members) {
+                deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+            }
+            members.clear();
+            isEnded = true;
+            deliveries.discard(queue);
+            onEnd.run();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.SubscriptionFilter;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.SubscriptionDefinition;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.past.HistoryReader;
+import io.epona.broker.past.CatchUpCoordinator;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.selector.MessageSelector;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Opens non-durable subscriptions. Shared ones have their own namespace: a durable subscription of the same name is
+ * unrelated.
+ */
+final class NonDurableSubscriptionRegistry {
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+    private final CatchUpCoordinator latecomers;
+    private final TopicBackpressure pace;
+    private final Map<SubscriptionKey, NonDurableSubscription> shared = new HashMap<>();
+
+    NonDurableSubscriptionRegistry(DestinationRegistry destinations, DeliveryScheduler deliveries, CatchUpCoordinator latecomers, TopicBackpressure pace) {
+        this.destinations = destinations;
+        this.deliveries = deliveries;
+        this.latecomers = latecomers;
+        this.pace = pace;
+    }
+
+    /**
+     * Opens an unshared subscription.
+     *
+     * @param past the history to start from; null to start now
+     */
+    NonDurableSubscription open(
+            BrokerConnection connection, Topic topic, MessageSelector selector, boolean isNoLocal, HistoryReader past) {
+        SubscriptionFilter admission =
+                new SubscriptionFilter(selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
+        SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, false, isNoLocal);
+        return add(QueueName.ofTopic(topic.name()), terms, admission, past, () -> {});
+    }
+
+    /**
+     * Returns the shared subscription of this name, creating it if needed.
+     *
+     * @param from the start position if it is created, see {@link io.epona.protocol.text.Beginning#position}
+     */
+    NonDurableSubscription share(SubscriptionKey key, Topic topic, MessageSelector selector, long from) throws RejectedException {
+        NonDurableSubscription known = shared.get(key);
+        if (known == null) {
+            // Dead letters carry the name, and must still fit a frame.
+            if (Utf8.encode(key.name()).length > Protocol.MAX_NAME_LENGTH) {
+                throw new RejectedException(
+                        ErrorCode.INVALID_DESTINATION,
+                        "subscription name is too long: limit=" + Protocol.MAX_NAME_LENGTH);
+            }
+            HistoryReader past = latecomers.openHistory(topic, selector, from);
+            SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, true, false);
+            QueueName name = QueueName.ofSubscription(topic.name(), key.clientId(), key.name());
+            known = add(name, terms, new SubscriptionFilter(selector, null), past, () -> shared.remove(key));
+            shared.put(key, known);
+        } else if (!known.terms().isSame(topic.name(), SelectorTextParser.text(selector), false)) {
+            throw new RejectedException(
+                    ErrorCode.SUBSCRIPTION_IN_USE,
+                    "shared subscription has consumers with another topic or selector: " + key.describe());
+        }
+        return known;
+    }
+
+    private NonDurableSubscription add(
+            QueueName name, SubscriptionDefinition terms, SubscriptionFilter admission, HistoryReader past, Runnable onEnd) {
+        MessageQueue queue = destinations.newVolatileQueue(name);
+        terms.topic().add(queue, admission);
+        NonDurableSubscription subscription = new NonDurableSubscription(terms, queue, deliveries, () -> {
+            pace.remove(queue);
+            onEnd.run();
+        });
+        if (past == null) {
+            pace.add(queue, subscription);
+        } else {
+            // A subscription that starts with a backlog exerts no backpressure.
+            subscription.startInHistory(latecomers.startCatchUp(queue, terms, past));
+        }
+        return subscription;
+    }
+}

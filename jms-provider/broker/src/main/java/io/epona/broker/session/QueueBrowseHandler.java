@@ -1,0 +1,129 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.queue.QueueEntryFilter;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueIterator;
+import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/**
+ * Serves queue browsers. Each request carries the cursor of the previous response, so the broker keeps no state between
+ * requests. Requests are served one at a time, each in its own event loop task and with a bounded number of messages.
+ */
+public final class QueueBrowseHandler {
+    /** The maximum number of pending requests, across all clients. */
+    private static final int PENDING_LIMIT = 10_000;
+
+    private static final int RETRY_MS = 5;
+
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final BrokerEventLoop loop;
+    private final ResponseSender responses;
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+    private final ScanBudget budget = new ScanBudget();
+    private boolean isScheduled;
+
+    public QueueBrowseHandler(BrokerState state, DeliveryScheduler deliveries, BrokerEventLoop loop, ResponseSender responses) {
+        this.state = state;
+        this.deliveries = deliveries;
+        this.loop = loop;
+        this.responses = responses;
+    }
+
+    /** Queues a request, to be served once all messages now in the queue are durable. */
+    public void browse(BrokerConnection connection, BrowseRequest request) throws RejectedException {
+        BrokerSession session = connection.session(request.session());
+        MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
+        MessageQueue queue = state.destinations().queue(request.queue(), connection.permissions());
+        if (pending.size() >= PENDING_LIMIT) {
+            throw new RejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
+        }
+        long last = request.lastMessage() == 0 ? state.publisher().lastNumber() : request.lastMessage();
+        QueueIterator walk = new QueueIterator(queue, last, request.priority(), request.afterMessage());
+        int generation = connection.generation();
+        session.afterDurable(peer -> {
+            Consumer<ClientSocket> answer = present -> responses.readOnly(
+                    connection, request.request(), () -> respond(present, request, last, walk, selector));
+            pending.add(new Pending(connection, generation, answer));
+            schedule(0);
+        });
+    }
+
+    private MessageSelector validate(BrokerConnection connection, BrowseRequest request) throws RejectedException {
+        MessageSelector selector = SelectorTextParser.parse(request.selector());
+        state.destinations().temporaries().checkOwner(connection.sender(), request.queue(), true);
+        connection.permissions().require(Permission.BROWSE, PermissionScope.queue(request.queue()));
+        return selector;
+    }
+
+    private record Pending(BrokerConnection connection, int generation, Consumer<ClientSocket> answer) {
+        /** Returns false if the client's socket is not writable. */
+        boolean tryAnswer() {
+            ClientSocket peer = connection.peer();
+            if (peer == null || connection.generation() != generation) {
+                return true;
+            }
+            boolean isWritable = peer.isWritable();
+            if (isWritable) {
+                answer.accept(peer);
+            }
+            return isWritable;
+        }
+    }
+
+    private void schedule(long delayMs) {
+        if (!isScheduled && !pending.isEmpty()) {
+            isScheduled = true;
+            loop.schedule(delayMs, this::respondToNext);
+        }
+    }
+
+    private void respondToNext() {
+        isScheduled = false;
+        for (int left = pending.size(); left > 0; left--) {
+            Pending next = pending.remove();
+            if (next.tryAnswer()) {
+                schedule(0);
+                return;
+            }
+            pending.add(next);
+        }
+        schedule(RETRY_MS);
+    }
+
+    private void respond(ClientSocket peer, BrowseRequest request, long last, QueueIterator walk, MessageSelector selector) {
+        long bytes = 0;
+        int count = 0;
+        QueueEntryFilter filter = deliveries.filter(selector);
+        budget.refill(1);
+        while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && walk.next(budget)) {
+            if (filter != null && !filter.mayMatch(walk.chunk(), walk.index(), budget)) {
+                continue;
+            }
+            budget.chargeMessage(walk.chunk().length(walk.index()), filter == null ? 0 : filter.cost());
+            QueuedMessageReader message = deliveries.readForBrowsing(walk.chunk(), walk.index(), selector);
+            if (message != null) {
+                responses.frames().browsed(peer, request, walk, message);
+                count++;
+                bytes += walk.chunk().length(walk.index());
+            }
+        }
+        responses.frames().browseAnswered(peer, request, walk, last);
+    }
+}

@@ -1,0 +1,84 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.PendingConfirmations;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.store.EffectWriter;
+import io.epona.protocol.ErrorCode;
+import java.util.function.Consumer;
+
+/** Sends responses to clients, either immediately or once everything appended so far is durable. Event loop only. */
+public final class ResponseSender {
+    private final BrokerFrameEncoder frames;
+    private final PendingConfirmations confirmations;
+    private final EffectWriter effects;
+    private final RequestFailureGuard failureGuard;
+
+    public ResponseSender(BrokerFrameEncoder frames, PendingConfirmations confirmations, EffectWriter effects) {
+        this.frames = frames;
+        this.confirmations = confirmations;
+        this.effects = effects;
+        this.failureGuard = new RequestFailureGuard(effects);
+    }
+
+    /** Returns the guard for the validation phase of requests that change state. */
+    public RequestFailureGuard failureGuard() {
+        return failureGuard;
+    }
+
+    /** Runs a step of a read-only request, which writes its own response; rejects the request if the step throws. */
+    public void readOnly(BrokerConnection connection, long request, RequestFailureGuard.Step step) {
+        try {
+            failureGuard.check(connection, step);
+        } catch (RejectedException e) {
+            reject(connection, request, e);
+        }
+    }
+
+    BrokerFrameEncoder frames() {
+        return frames;
+    }
+
+    /** Runs a task once everything appended so far is durable. */
+    public void whenDurable(Runnable task) {
+        confirmations.addTask(effects.lastPosition(), task);
+    }
+
+    /** Like {@link #whenDurable(Runnable)}, for a task that follows a response which the client already has. */
+    void afterResponseWhenDurable(Runnable task) {
+        confirmations.addAfterResponse(effects.lastPosition(), task);
+    }
+
+    /**
+     * Responds once everything appended so far is durable. A client that has resumed meanwhile gets no response: it
+     * resends the request.
+     */
+    public void whenDurable(BrokerConnection connection, Consumer<ClientSocket> answer) {
+        int generation = connection.generation();
+        whenDurable(() -> {
+            if (connection.generation() == generation) {
+                connection.write(answer);
+            }
+        });
+    }
+
+    /** Reports success once everything appended so far is durable. */
+    public void doneWhenDurable(BrokerConnection connection, long request) {
+        whenDurable(connection, peer -> frames.done(peer, request));
+    }
+
+    /** Reports success immediately. */
+    public void done(BrokerConnection connection, long request) {
+        connection.write(peer -> frames.done(peer, request));
+    }
+
+    /** Rejects a request immediately. */
+    public void reject(BrokerConnection connection, long request, RejectedException reason) {
+        reject(connection, request, reason.code(), reason.getMessage());
+    }
+
+    /** Rejects a request immediately. */
+    public void reject(BrokerConnection connection, long request, ErrorCode code, String reason) {
+        connection.write(peer -> frames.rejected(peer, request, code, reason));
+    }
+}

@@ -1,0 +1,36 @@
+package io.epona.broker.session;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.PendingConfirmations;
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.TransactionResources;
+
+/**
+ * The broker-wide collaborators from which connections and sessions are constructed.
+ *
+ * @param access the current users and permissions
+ * @param topicBackpressure the backpressure from topic subscribers on producers
+ * @param space the storage for the sends of open transactions
+ */
+public record SessionDependencies(
+        CoreSettings settings,
+        AccessControl access,
+        BrokerEventLoop loop,
+        BrokerState state,
+        PendingConfirmations confirmations,
+        BrokerFrameEncoder frames,
+        DeliveryScheduler deliveries,
+        ProducerThrottle throttle,
+        TopicBackpressure topicBackpressure,
+        TransactionResources space,
+        XaBranchAssociations branches) {
+    /** Returns the broker's wall-clock time, in milliseconds since the epoch. */
+    public long nowMs() {
+        return branches.store().nowMs();
+    }
+}

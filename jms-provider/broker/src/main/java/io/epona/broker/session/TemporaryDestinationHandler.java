@@ -1,0 +1,73 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationNameValidator;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.OwnedTemporaryDestination;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.protocol.ErrorCode;
+
+/** Creates and deletes temporary destinations. Event loop only. */
+public final class TemporaryDestinationHandler {
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+
+    public TemporaryDestinationHandler(DestinationRegistry destinations, DeliveryScheduler deliveries) {
+        this.destinations = destinations;
+        this.deliveries = deliveries;
+    }
+
+    private TemporaryDestinations all() {
+        return destinations.temporaries();
+    }
+
+    public void create(BrokerConnection connection, String name, boolean isQueue) throws RejectedException {
+        if (connection.temporaries().size() >= CoreSettings.MAX_PER_CONNECTION) {
+            throw new RejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "too many temporary destinations: limit=" + CoreSettings.MAX_PER_CONNECTION);
+        }
+        DestinationNameValidator.check(name);
+        if (all().find(name, isQueue) == null) {
+            connection.admit(HeapSizes.ofDestination(name));
+        }
+        connection.temporaries().add(all().create(connection.sender(), name, isQueue));
+    }
+
+    public void delete(BrokerConnection connection, String name, boolean isQueue) throws RejectedException {
+        all().checkOwner(connection.sender(), name, isQueue);
+        OwnedTemporaryDestination temporary = all().require(name, isQueue);
+        if (temporary.hasConsumers()) {
+            throw new RejectedException(
+                    ErrorCode.DESTINATION_IN_USE,
+                    "temporary destination has consumers: " + TemporaryDestinations.describe(name, isQueue));
+        }
+        if (temporary.isQueue() && !temporary.queue().isIdle()) {
+            connection.consumers().requeueAllOf(temporary.queue());
+        }
+        connection.temporaries().remove(temporary);
+        end(temporary);
+    }
+
+    /** Deletes the temporary destinations of a closed connection, whose consumers are already closed. */
+    void deleteAllOf(BrokerConnection connection) {
+        connection.temporaries().forEach(this::end);
+        connection.temporaries().clear();
+    }
+
+    /** Deletes the temporary destinations whose owners did not resume within the grace period after a restart. */
+    public void deleteAbandoned() {
+        all().endAwait().forEach(this::end);
+    }
+
+    private void end(OwnedTemporaryDestination temporary) {
+        all().remove(temporary);
+        temporary.target().retire();
+        if (temporary.isQueue()) {
+            deliveries.discard(temporary.queue());
+        }
+    }
+}

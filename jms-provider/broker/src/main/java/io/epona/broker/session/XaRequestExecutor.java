@@ -1,0 +1,168 @@
+package io.epona.broker.session;
+
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.broker.transaction.XaBranchResult;
+import io.epona.broker.transaction.XaBranchCompleter;
+import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.TransactionCheckProtocol;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchState;
+import io.epona.protocol.wire.BranchVerb;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the XA requests of clients (start, end, complete, list) and responds to them. Event loop only. */
+public final class XaRequestExecutor {
+    private static final Logger LOGGER = LoggerFactory.getLogger(XaRequestExecutor.class);
+
+    /** The request id of a client that expects no response. */
+    private static final long NO_REQUEST = 0;
+
+    /** How long a branch waits for full or paused destinations before it is rolled back. */
+    private static final long DESTINATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
+
+    private static final long RETRY_MS = 20;
+
+    private final XaBranchAssociations branches;
+    private final XaBranchCompleter completion;
+    private final BrokerEventLoop loop;
+    private final ResponseSender responses;
+    private final XaResponseEncoder frames = new XaResponseEncoder();
+
+    public XaRequestExecutor(XaBranchAssociations branches, XaBranchCompleter completion, BrokerEventLoop loop, ResponseSender responses) {
+        this.branches = branches;
+        this.completion = completion;
+        this.loop = loop;
+        this.responses = responses;
+    }
+
+    public void start(BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaStartRequest start) {
+        respond(connection, session, request, branches.start(session, start));
+    }
+
+    public void end(BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaEndRequest end) {
+        respond(connection, session, request, branches.end(session, end));
+    }
+
+    /** Responds immediately: neither start nor end promises durability. */
+    private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult answer) {
+        if (request != NO_REQUEST) {
+            connection.write(peer -> frames.respond(peer, request, session.number(), answer));
+        }
+    }
+
+    /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
+    public void complete(
+            BrokerConnection connection, BrokerSession session, long request, BranchVerb verb, BranchXid xid, long parts) {
+        complete(connection, session, new Completion(request, verb, xid, parts, loop.nanoTime()));
+    }
+
+    /** A completion request and its arrival time. */
+    private record Completion(long request, BranchVerb verb, BranchXid xid, long parts, long sinceNs) {}
+
+    /** Retries for a limited time if the branch has sent to a full or paused destination. */
+    private void complete(BrokerConnection connection, BrokerSession session, Completion requested) {
+        BranchVerb verb = requested.verb();
+        BranchXid xid = requested.xid();
+        if (completion.shouldWait(verb, xid) && loop.nanoTime() - requested.sinceNs() < DESTINATION_TIMEOUT_NS) {
+            int generation = connection.generation();
+            loop.schedule(RETRY_MS, () -> {
+                // After a resume the client resends the request.
+                if (connection.generation() == generation && connection.peer() != null) {
+                    complete(connection, session, requested);
+                }
+            });
+            return;
+        }
+        XaBranchResult answer = complete(connection, verb, xid, requested.parts());
+        if (isHeuristic(verb)) {
+            connection.permissions().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
+        }
+        session.afterDurable(peer -> frames.respond(peer, requested.request(), session.number(), answer));
+    }
+
+    private XaBranchResult complete(BrokerConnection connection, BranchVerb verb, BranchXid xid, long parts) {
+        try {
+            if (isHeuristic(verb)) {
+                connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+            } else if (TransactionCheckProtocol.isChecked(xid.getFormatId())) {
+                requireGroupMember(connection.permissions(), verb, xid);
+            }
+            return completion.complete(verb, xid, parts);
+        } catch (RejectedException e) {
+            return XaBranchResult.protocol(e.code().label() + " " + e.getMessage());
+        }
+    }
+
+    /**
+     * Preparing a checked transaction makes the broker create the group's queue and write to it, and completing one
+     * answers the check in that queue. Both therefore require a permission on that queue.
+     */
+    private void requireGroupMember(ConnectionAuthorizer permissions, BranchVerb verb, BranchXid xid) throws RejectedException {
+        XaBranch branch = branches.store().find(xid);
+        if (verb == BranchVerb.PREPARE || branch != null && branch.is(XaBranch.XaBranchState.PREPARED)) {
+            PermissionScope queue = PermissionScope.queue(TransactionCheckProtocol.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
+            if (!permissions.has(Permission.SEND, queue)) {
+                permissions.require(Permission.RECEIVE, queue);
+            }
+        }
+    }
+
+    private static boolean isHeuristic(BranchVerb verb) {
+        return verb == BranchVerb.OPERATOR_COMMIT || verb == BranchVerb.OPERATOR_ROLLBACK;
+    }
+
+    public void list(BrokerConnection connection, BrokerSession session, long request, boolean isAll) {
+        responses.readOnly(connection, request, () -> {
+            // Any transaction manager may list prepared branches, because it needs them for recovery.
+            if (isAll) {
+                connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+            }
+            List<XaResponseEncoder.BranchListingRow> listed = listed(isAll);
+            session.afterDurable(peer ->
+                    responses.readOnly(connection, request, () -> frames.list(peer, request, session.number(), listed)));
+        });
+    }
+
+    /** @param isAll whether to include branches that are not prepared */
+    private List<XaResponseEncoder.BranchListingRow> listed(boolean isAll) {
+        List<XaResponseEncoder.BranchListingRow> listed = new ArrayList<>();
+        for (XaBranch branch : branches.store().all()) {
+            if (isAll || branch.is(XaBranch.XaBranchState.PREPARED)) {
+                listed.add(new XaResponseEncoder.BranchListingRow(branch.xid(), stateOf(branch), branch, 0));
+            }
+        }
+        branches.store().outcomes().heuristic().forEach((xid, entry) -> {
+            BranchState state = entry.outcome() == BranchOutcome.HEURISTICALLY_COMMITTED
+                    ? BranchState.HEURISTICALLY_COMMITTED
+                    : BranchState.HEURISTICALLY_ROLLED_BACK;
+            listed.add(new XaResponseEncoder.BranchListingRow(xid, state, null, entry.completedMs()));
+        });
+        if (listed.size() <= Protocol.MAX_GROUP_COUNT) {
+            return listed;
+        }
+        LOGGER.warn("list of branches is truncated: count={} limit={}", listed.size(), Protocol.MAX_GROUP_COUNT);
+        // Branches in doubt first: once they are completed, the next recovery scan finds the others.
+        listed.sort(Comparator.comparing(each -> each.state() != BranchState.PREPARED));
+        return listed.subList(0, Protocol.MAX_GROUP_COUNT);
+    }
+
+    private static BranchState stateOf(XaBranch branch) {
+        return switch (branch.state()) {
+            case ACTIVE -> BranchState.ACTIVE;
+            case ROLLED_BACK -> BranchState.ROLLED_BACK;
+            case PREPARED -> BranchState.PREPARED;
+        };
+    }
+}

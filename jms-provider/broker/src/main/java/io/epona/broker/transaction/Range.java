@@ -1,4 +1,0 @@
-package io.epona.broker.transaction;
-
-/** An inclusive range of one consumer's delivery ids. */
-public record Range(int consumer, long from, long to) {}

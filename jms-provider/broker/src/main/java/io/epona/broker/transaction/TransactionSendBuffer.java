@@ -1,0 +1,239 @@
+package io.epona.broker.transaction;
+
+import io.epona.broker.agent.HeapBudget.Use;
+import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.StateAudit;
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** The sends of a session's open transaction. They are kept in memory, or spilled to the journal if they do not fit. */
+public final class TransactionSendBuffer {
+    private static final int EXACT_FAN_OUT_PARTS = 64;
+
+    private final TransactionResources space;
+    private final InMemoryMessageStore memory;
+    private final NioBuffer content = new NioBuffer();
+    private final LongArrayList slots = new LongArrayList();
+    private final List<SendTarget> targets = new ArrayList<>();
+    /** Holds all sends once they are spilled to the journal; null until then. */
+    private LargeTransaction large;
+
+    private long length;
+    /** The heap needed for the queue entries beyond the first of each message. */
+    private long fanOutBytes;
+
+    private int sendCount;
+    private ErrorCode failure;
+    private String failureText = "";
+
+    public TransactionSendBuffer(TransactionResources space) {
+        this.space = space;
+        this.memory = space.stores().memory();
+    }
+
+    public void add(SendTarget target, StoredMessage message) {
+        sendCount++;
+        length += message.length();
+        fanOutBytes += (long) HeapSizes.ENTRY * Math.max(0, queueCount(target, message) - 1);
+        if (failure == null && large == null && (length > space.memoryLimit() || memory.isFull())) {
+            if (space.canSpill() && !space.throttle().hasRoomFor(length)) {
+                fail(ErrorCode.RESOURCES_EXHAUSTED, space.throttle().describeFullDisk());
+            } else if (space.canSpill()) {
+                spill();
+            } else {
+                checkMemory();
+            }
+        }
+        if (failure != null) {
+            return;
+        } else if (large != null) {
+            space.large().store(large, target, message);
+        } else {
+            slots.addLong(memory.store(message));
+            targets.add(target);
+        }
+    }
+
+    /** Selectors are evaluated an extra time only when assuming that all match would matter to the heap budget. */
+    private int queueCount(SendTarget target, StoredMessage message) {
+        boolean isExact =
+                target.isSelective() && fanOutBytes > space.throttle().heap().limit() / EXACT_FAN_OUT_PARTS;
+        return (isExact ? target.selected(message, null, new ArrayList<>()) : target.queues()).size();
+    }
+
+    /**
+     * Charges the heap budget for the copies in subscriptions that the commit adds all at once. The transaction fails if they
+     * do not fit.
+     */
+    public void chargeFanOut(boolean isConsuming) {
+        if (failure == null && fanOutBytes > 0) {
+            try {
+                space.throttle().heap().charge(isConsuming ? Use.DRAINING : Use.STORAGE, fanOutBytes);
+            } catch (RejectedException e) {
+                fail(e.code(), e.getMessage());
+            }
+        }
+    }
+
+    private void checkMemory() {
+        if (length > space.memoryLimit()) {
+            fail(
+                    ErrorCode.TRANSACTION_TOO_LARGE,
+                    "transaction too large: length=" + length + " limit=" + space.memoryLimit());
+        } else if (memory.isExhausted()) {
+            fail(ErrorCode.RESOURCES_EXHAUSTED, "memory for open transactions is exhausted: transactionLength=" + length);
+        }
+    }
+
+    /** Moves the in-memory sends to the journal. */
+    void spill() {
+        large = space.large().begin(space.publisher().takeNumber());
+        for (int i = 0; i < slots.size(); i++) {
+            space.large().store(large, targets.get(i), stored(i));
+        }
+        releaseSlots();
+    }
+
+    private StoredMessage stored(int i) {
+        long slot = slots.getLong(i);
+
+        return memory.message(slot, content);
+    }
+
+    /** Counts a send that could not be routed, and marks the transaction rollback-only. */
+    public void addRejected(ErrorCode code, String text) {
+        sendCount++;
+        fail(code, text);
+    }
+
+    private void fail(ErrorCode code, String text) {
+        releaseAll();
+        failure = code;
+        failureText = text;
+    }
+
+    public int sendCount() {
+        return sendCount;
+    }
+
+    /** Whether the transaction has sends in memory. */
+    boolean isInMemory() {
+        return !slots.isEmpty();
+    }
+
+    /** The total size of the in-memory sends. */
+    public long memoryLength() {
+        return slots.isEmpty() ? 0 : length;
+    }
+
+    /** The targets of the sends. */
+    public Set<SendTarget> targets() {
+        Set<SendTarget> all = new LinkedHashSet<>(targets);
+        if (large != null) {
+            large.parts().stream()
+                    .map(LargeTransaction.DestinationSends::target)
+                    .filter(Objects::nonNull)
+                    .forEach(all::add);
+        }
+        return all;
+    }
+
+    /** Whether the commit may have to wait: a destination can be limited or paused after the send. */
+    public boolean isRestricted() {
+        for (int i = 0; i < targets.size(); i++) {
+            if (targets.get(i).sendGate() != null) {
+                return true;
+            }
+        }
+        return large != null;
+    }
+
+    /** Why the transaction cannot commit, or null if it can. */
+    public ErrorCode failure() {
+        return failure;
+    }
+
+    public String failureText() {
+        return failureText;
+    }
+
+    /** A target that has been deleted since the send, or null. */
+    public SendTarget deletedTarget() {
+        for (int i = 0; i < targets.size(); i++) {
+            if (targets.get(i).isDeleted()) {
+                return targets.get(i);
+            }
+        }
+        return large == null ? null : large.deletedTarget();
+    }
+
+    /** Publishes the sends, within a record group that the caller ends. */
+    public void publish(SenderIdentity sender) {
+        for (int i = 0; i < slots.size(); i++) {
+            space.publisher().publish(targets.get(i), stored(i), sender, null, false);
+        }
+        if (large != null) {
+            new LargeTransactionCommit(space, large, sender).run();
+            large = null;
+        }
+    }
+
+    /** Transfers the sends to an XA branch. */
+    void moveTo(XaBranchWork work, SenderIdentity sender) {
+        work.addFanOut(fanOutBytes);
+        for (int i = 0; i < slots.size(); i++) {
+            work.addSent(slots.getLong(i), new XaBranchWork.XaBranchSend(targets.get(i), sender));
+        }
+        slots.clear();
+        targets.clear();
+        if (large != null) {
+            work.addLarge(large, sender);
+            large = null;
+        }
+        clear();
+    }
+
+    public void clear() {
+        releaseAll();
+        length = 0;
+        fanOutBytes = 0;
+        sendCount = 0;
+        failure = null;
+        failureText = "";
+    }
+
+    private void releaseAll() {
+        releaseSlots();
+        if (large != null) {
+            space.large().rollBack(large);
+            large = null;
+        }
+    }
+
+    private void releaseSlots() {
+        for (int i = 0; i < slots.size(); i++) {
+            memory.release(slots.getLong(i));
+        }
+        slots.clear();
+        targets.clear();
+    }
+
+    /** Adds the references that the sends hold to the audit. */
+    public void audit(StateAudit audit) {
+        slots.forEachLong(audit::addSlot);
+        if (large != null) {
+            large.audit(audit);
+        }
+    }
+}

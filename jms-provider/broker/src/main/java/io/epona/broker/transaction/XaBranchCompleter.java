@@ -1,0 +1,345 @@
+package io.epona.broker.transaction;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.delivery.LockedMessages;
+import io.epona.broker.delivery.MessageRemover;
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.BranchEffects;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import javax.transaction.xa.XAException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares, commits and rolls back XA branches. Outcomes are remembered, so every request can be retried if its
+ * response was lost. A response is valid once the last effect is durable.
+ */
+public final class XaBranchCompleter {
+    private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchCompleter.class);
+
+    private final TransactionResources space;
+    private final MessageRemover removal;
+    private final RedeliveryHandler returns;
+    private final XaBranchAssociations branches;
+    private final XaBranchStore store;
+    private final BranchEffects effects;
+    private final DestinationRegistry destinations;
+
+    public XaBranchCompleter(
+            XaBranchAssociations branches, TransactionResources space, DestinationRegistry destinations, MessageRemover removal, RedeliveryHandler returns) {
+        this.destinations = destinations;
+        this.branches = branches;
+        this.space = space;
+        this.removal = removal;
+        this.returns = returns;
+        this.store = branches.store();
+        this.effects = new BranchEffects(space.stores().effects());
+    }
+
+    /** @param parts how many parts the branch has according to the client */
+    public XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts) {
+        XaBranch branch = store.find(xid);
+        return switch (verb) {
+            case PREPARE -> branch == null ? preparedBefore(xid) : prepare(branch, parts);
+            case COMMIT -> branch == null ? committedBefore(xid) : commit(branch);
+            case COMMIT_ONE_PHASE -> branch == null ? committedBefore(xid) : commitOnePhase(branch, parts);
+            case ROLLBACK -> branch == null ? rolledBackBefore(xid) : rollBack(branch);
+            case FORGET -> forget(xid);
+            case DEAD_LETTER -> branch == null ? rolledBackBefore(xid) : deadLetter(branch);
+            case OPERATOR_COMMIT -> branch == null ? decidedBefore(xid, true) : operatorCommit(branch);
+            case OPERATOR_ROLLBACK -> branch == null ? decidedBefore(xid, false) : operatorRollBack(branch);
+            default -> throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA verb: verb=" + verb);
+        };
+    }
+
+    /** Whether preparing the branch must wait for a destination that is paused or full. */
+    public boolean shouldWait(BranchVerb verb, BranchXid xid) {
+        XaBranch branch = store.find(xid);
+        boolean isToBePrepared = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
+        if (!isToBePrepared || branch == null || !branch.is(XaBranch.XaBranchState.ACTIVE)) {
+            return false;
+        }
+        DestinationSendGate closed = branch.work().closedGate();
+        return closed != null && !closed.isRejecting();
+    }
+
+    private XaBranchResult preparedBefore(BranchXid xid) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return XaBranchResult.UNKNOWN;
+        } else if (outcome.isReadOnly()) {
+            return XaBranchResult.READ_ONLY;
+        } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
+            return XaBranchResult.protocol("branch is committed: xid=" + xid);
+        }
+        return outcome.isHeuristic() ? heuristic(outcome) : rolledBack(xid);
+    }
+
+    private XaBranchResult committedBefore(BranchXid xid) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return XaBranchResult.UNKNOWN;
+        } else if (outcome.isHeuristic()) {
+            return heuristic(outcome);
+        }
+        return outcome.outcome() == BranchOutcome.COMMITTED ? XaBranchResult.OK : rolledBack(xid);
+    }
+
+    private XaBranchResult rolledBackBefore(BranchXid xid) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null || outcome.outcome() == BranchOutcome.COMMITTED) {
+            return XaBranchResult.UNKNOWN;
+        }
+        return outcome.isHeuristic() ? heuristic(outcome) : XaBranchResult.OK;
+    }
+
+    /** Answers an operator's repeated or late request, which succeeds if the branch ended as requested. */
+    private XaBranchResult decidedBefore(BranchXid xid, boolean isCommitWanted) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return XaBranchResult.UNKNOWN;
+        } else if (outcome.isCommitted() == isCommitWanted) {
+            return XaBranchResult.OK;
+        }
+        return XaBranchResult.protocol("branch completed with a different outcome: xid=" + xid + " outcome=" + outcome.outcome());
+    }
+
+    private static XaBranchResult heuristic(XaOutcomeTable.XaOutcomeEntry outcome) {
+        return new XaBranchResult(
+                outcome.isCommitted() ? XAException.XA_HEURCOM : XAException.XA_HEURRB,
+                "decided by an operator: completedMs=" + outcome.completedMs());
+    }
+
+    private static XaBranchResult rolledBack(BranchXid xid) {
+        return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: xid=" + xid);
+    }
+
+    private XaBranchResult prepare(XaBranch branch, long parts) {
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.OK;
+        }
+        XaBranchResult obstacle = checkPreconditions(branch, parts);
+        if (obstacle != null) {
+            return obstacle;
+        } else if (branch.work().isEmpty()) {
+            end(branch, BranchOutcome.COMMITTED, true);
+            return XaBranchResult.READ_ONLY;
+        } else if (space.throttle().isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
+            branches.rollBack(branch, XAException.XA_RBOTHER, space.throttle().describeFullDisk());
+            return endRolledBack(branch);
+        }
+        branch.prepare(space.publisher().takeNumber(), store.nowMs());
+        store.recordPrepared(branch, space.stores().effects());
+        store.notifyPrepared(branch);
+        return XaBranchResult.OK;
+    }
+
+    /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
+    private boolean hasRoom(XaBranch branch) {
+        return space.throttle().hasRoomFor(branch.work().memoryLength());
+    }
+
+    /** The response if the branch cannot be prepared or committed now, otherwise null. */
+    private XaBranchResult checkPreconditions(XaBranch branch, long parts) {
+        if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            return endRolledBack(branch);
+        } else if (branch.hasAssociatedSession()) {
+            return XaBranchResult.protocol("a session is still associated with the branch: xid=" + branch.xid());
+        } else if (branch.partCount() < parts) {
+            String counts = "expected=" + parts + " received=" + branch.partCount();
+            return new XaBranchResult(XAException.XA_RETRY, "parts of the branch are missing: " + counts);
+        } else if (branch.work().deletedTarget() != null) {
+            String gone = branch.work().deletedTarget().describe();
+            branches.rollBack(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
+            return endRolledBack(branch);
+        }
+        DestinationSendGate closed = branch.work().closedGate();
+        if (closed != null) {
+            branches.rollBack(branch, XAException.XA_RBOTHER, closed.describe());
+            return endRolledBack(branch);
+        }
+        return null;
+    }
+
+    private XaBranchResult endRolledBack(XaBranch branch) {
+        end(branch, BranchOutcome.ROLLED_BACK, false);
+        return XaBranchResult.rolledBack(branch);
+    }
+
+    /** Completes a branch without a journal record. The outcome is kept in memory in case the response is lost. */
+    private void end(XaBranch branch, BranchOutcome outcome, boolean isReadOnly) {
+        store.remove(branch);
+        store.outcomes().putVolatile(branch.xid(), outcome, isReadOnly, store.nowMs());
+    }
+
+    private XaBranchResult commitOnePhase(XaBranch branch, long parts) {
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is prepared: xid=" + branch.xid());
+        }
+        XaBranchResult obstacle = checkPreconditions(branch, parts);
+        if (obstacle != null) {
+            return obstacle;
+        } else if (branch.work().isEmpty()) {
+            end(branch, BranchOutcome.COMMITTED, true);
+            return XaBranchResult.OK;
+        } else if (!hasRoom(branch)) {
+            branches.rollBack(branch, XAException.XA_RBOTHER, space.throttle().describeFullDisk());
+            return endRolledBack(branch);
+        }
+        apply(branch, BranchOutcome.COMMITTED);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult commit(XaBranch branch) {
+        if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            return endRolledBack(branch);
+        } else if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
+        } else if (!hasRoom(branch)) {
+            // The branch stays prepared, and the transaction manager retries.
+            return new XaBranchResult(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());
+        }
+        apply(branch, BranchOutcome.COMMITTED);
+        return XaBranchResult.OK;
+    }
+
+    /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
+    private void apply(XaBranch branch, BranchOutcome outcome) {
+        // Route first: recreating a force-deleted destination writes a record group of its own.
+        Queue<SendTarget> targets = new ArrayDeque<>();
+        branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
+        List<LargeTransactionCommit> larges = branch.work().spilledSends().stream()
+                .map(large -> new LargeTransactionCommit(space, large.transaction(), large.sender()))
+                .toList();
+        branch.work()
+                .forEachSent((message, send) ->
+                        space.publisher().publish(targets.remove(), message, send.sender(), null, false));
+        larges.forEach(LargeTransactionCommit::run);
+        branch.work().spilledSends().clear();
+        branch.work().consumed().forEach(this::remove);
+        branch.work().clear();
+        complete(branch, outcome);
+    }
+
+    private void remove(MessageQueue queue, LockedMessages messages) {
+        LongArrayList removed = new LongArrayList();
+        messages.forEach((chunk, index) -> removal.remove(queue, chunk, index, removed));
+        space.stores().effects().messagesRemoved(queue.number(), removed, false);
+    }
+
+    /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
+    private SendTarget route(StoredMessage message, XaBranchWork.XaBranchSend send) {
+        SendTarget target = send.target();
+        try {
+            return target == null || target.isDeleted()
+                    ? space.publisher().route(message, null, DestinationAuthorizer.BROKER)
+                    : target;
+        } catch (RejectedException e) {
+            space.publisher().logRejection("prepared transaction", e);
+            return SendTarget.NOWHERE;
+        }
+    }
+
+    private void complete(XaBranch branch, BranchOutcome outcome) {
+        long nowMs = store.nowMs();
+        effects.completed(branch.xid(), outcome, nowMs);
+        store.remove(branch);
+        store.outcomes()
+                .put(branch.xid(), outcome, nowMs, space.stores().effects().lastPosition());
+    }
+
+    private XaBranchResult rollBack(XaBranch branch) {
+        if (branch.hasAssociatedSession()) {
+            return XaBranchResult.protocol("a session is still associated with the branch: xid=" + branch.xid());
+        }
+        undo(branch, BranchOutcome.ROLLED_BACK);
+        return XaBranchResult.OK;
+    }
+
+    /**
+     * Rolls a branch back. The messages that a prepared branch consumed are redelivered only once the rollback is
+     * durable.
+     *
+     * <p>Otherwise: 1. A client receives one of them. 2. The broker crashes, and recovers the branch as prepared, with
+     * the message. 3. The client resumes and claims the message, which one of its own branches seems to confirm. 4. The
+     * branch is rolled back again, and the message also goes to another client.
+     */
+    private void undo(XaBranch branch, BranchOutcome outcome) {
+        List<MessageQueue> queues = List.copyOf(branch.work().consumed().keySet());
+        branch.work().undo(returns);
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            complete(branch, outcome);
+            long position = space.stores().effects().lastPosition();
+            queues.forEach(queue -> queue.withhold(0, position));
+        } else {
+            end(branch, outcome, false);
+        }
+    }
+
+    /** Dead-letters the sends of a branch whose outcome nobody knows. */
+    private XaBranchResult deadLetter(XaBranch branch) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED) || !branch.work().consumed().isEmpty()) {
+            return XaBranchResult.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
+        } else if (!hasRoom(branch)) {
+            return new XaBranchResult(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());
+        } else if (!new XaBranchDeadLetterSender(space, destinations).deadLetter(branch)) {
+            return XaBranchResult.protocol("a destination of the branch has no dead-letter queue: xid=" + branch.xid());
+        }
+        LOGGER.warn("messages of an undecided transaction are dead-lettered: xid={}", branch.xid());
+        complete(branch, BranchOutcome.ROLLED_BACK);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult forget(BranchXid xid) {
+        if (store.outcomes().find(xid) == null) {
+            return store.find(xid) == null
+                    ? XaBranchResult.UNKNOWN
+                    : XaBranchResult.protocol("branch is not completed: xid=" + xid);
+        }
+        store.outcomes().remove(xid);
+        effects.forgotten(xid);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult operatorCommit(XaBranch branch) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
+        } else if (!hasRoom(branch)) {
+            return XaBranchResult.protocol(space.throttle().describeFullDisk());
+        }
+        LOGGER.warn(
+                "heuristic commit by operator: xid={} clientId={}",
+                branch.xid(),
+                branch.origin().clientId());
+        apply(branch, BranchOutcome.HEURISTICALLY_COMMITTED);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult operatorRollBack(XaBranch branch) {
+        LOGGER.warn(
+                "rollback by operator: xid={} state={} clientId={}",
+                branch.xid(),
+                branch.state(),
+                branch.origin().clientId());
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            undo(branch, BranchOutcome.HEURISTICALLY_ROLLED_BACK);
+        } else if (branch.is(XaBranch.XaBranchState.ACTIVE)) {
+            branches.rollBack(branch, XAException.XA_RBROLLBACK, "rolled back by an operator");
+        }
+        return XaBranchResult.OK;
+    }
+}

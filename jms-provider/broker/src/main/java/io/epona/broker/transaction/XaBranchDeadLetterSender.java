@@ -1,0 +1,89 @@
+package io.epona.broker.transaction;
+
+import io.epona.broker.agent.RejectedException;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.store.DamageReports;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.MessageRewriter;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** Dead-letters the sends of a prepared branch, within a record group that the caller ends. */
+final class XaBranchDeadLetterSender {
+    private final TransactionResources space;
+    private final DestinationRegistry destinations;
+    private final MessageRewriter rewriter = new MessageRewriter();
+    private final EncodedMessage encoded = new EncodedMessage();
+
+    XaBranchDeadLetterSender(TransactionResources space, DestinationRegistry destinations) {
+        this.space = space;
+        this.destinations = destinations;
+    }
+
+    /** Returns false, and sends nothing, if a message has no dead-letter queue. */
+    boolean deadLetter(XaBranch branch) {
+        // Route first: creating a queue writes a record group of its own.
+        Queue<SendTarget> targets = new ArrayDeque<>();
+        forEach(branch, message -> targets.add(targetOf(message)), false);
+        if (targets.contains(SendTarget.NOWHERE)) {
+            return false;
+        }
+        forEach(branch, message -> send(message, targets.remove()), true);
+        branch.work().clear();
+        return true;
+    }
+
+    /** @param isLast whether this pass quarantines corrupt messages, which the visitor never sees */
+    private void forEach(XaBranch branch, Consumer<StoredMessage> visitor, boolean isLast) {
+        branch.work().forEachSent((message, send) -> {
+            if (message.isIntact()) {
+                visitor.accept(message);
+            } else if (isLast) {
+                space.stores().damage().report(new DamageReports.Orphan(-1, message.bytes()));
+            }
+        });
+        for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
+            LargeTransactionIterator walk = new LargeTransactionIterator(large.transaction().parts());
+            while (walk.next()) {
+                StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
+                if (message != null) {
+                    visitor.accept(message);
+                } else if (isLast) {
+                    space.reader().quarantinePending(walk.chunk(), walk.index());
+                }
+            }
+        }
+    }
+
+    private SendTarget targetOf(StoredMessage message) {
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        String queue = destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+        try {
+            if (!queue.isEmpty()) {
+                destinations.deadLetterQueue(queue);
+                return destinations.target(queue, true, DestinationAuthorizer.BROKER);
+            }
+        } catch (RejectedException e) {
+            space.publisher().logRejection("undecided transaction", e);
+        }
+        return SendTarget.NOWHERE;
+    }
+
+    private void send(StoredMessage message, SendTarget target) {
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put("JMS_Epona_DeadLetterCause", "undecided");
+        properties.put(
+                "JMS_Epona_OriginalDestination",
+                (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
+        StoredMessage copy = rewriter.toQueue(message, target.nameText(), properties, encoded.dueMs());
+        space.publisher().publish(target, copy, null, null, false);
+    }
+}

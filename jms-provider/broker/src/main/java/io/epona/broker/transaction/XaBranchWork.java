@@ -1,0 +1,222 @@
+package io.epona.broker.transaction;
+
+import io.epona.broker.delivery.LockedMessages;
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendTarget;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.MessageGroupKey;
+import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.StateAudit;
+import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The uncommitted work of an XA branch: its sends, which are invisible in memory or in the journal, and the messages
+ * that it consumed, which stay locked in their queues.
+ */
+public final class XaBranchWork {
+    private final InMemoryMessageStore memory;
+    private final LargeTransactionStore transactions;
+    private final NioBuffer content = new NioBuffer();
+    private final LongArrayList slots = new LongArrayList();
+    private final List<XaBranchSend> sends = new ArrayList<>();
+    /** Later sends that did not fit in memory. */
+    private final List<SpilledSends> spilledSends = new ArrayList<>();
+
+    private final Map<MessageQueue, LockedMessages> consumed = new LinkedHashMap<>();
+    private long memoryLength;
+    private long fanOutBytes;
+    /** Whether a consumed message belongs to a group. */
+    private boolean hasGroups;
+
+    XaBranchWork(InMemoryMessageStore memory, LargeTransactionStore transactions) {
+        this.memory = memory;
+        this.transactions = transactions;
+    }
+
+    /**
+     * The target and sender of a message.
+     *
+     * @param target null if it must be resolved again, as after a restart
+     * @param sender null until recovery has read who prepared the branch
+     */
+    public record XaBranchSend(SendTarget target, SenderIdentity sender) {}
+
+    /** One session's sends that are in the journal. */
+    record SpilledSends(LargeTransaction transaction, SenderIdentity sender) {}
+
+    /** A callback for sent messages. The message is valid only during the call. */
+    interface SentVisitor {
+        void onSent(StoredMessage message, XaBranchSend send);
+    }
+
+    /** Takes ownership of a message's memory slot. */
+    public void addSent(long slot, XaBranchSend send) {
+        assert spilledSends.isEmpty() : "in-memory sends must precede journaled sends";
+        slots.addLong(slot);
+        sends.add(send);
+        memoryLength += memory.length(slot);
+    }
+
+    /** Takes ownership of journaled sends. No in-memory send may be added afterwards. */
+    public void addLarge(LargeTransaction transaction, SenderIdentity sender) {
+        spilledSends.add(new SpilledSends(transaction, sender));
+    }
+
+    /** See {@link TransactionSendBuffer#chargeFanOut}. */
+    void addFanOut(long bytes) {
+        fanOutBytes += bytes;
+    }
+
+    long fanOutBytes() {
+        return fanOutBytes;
+    }
+
+    /** Sets the recovered sender, which {@code noLocal} subscriptions need at commit. */
+    public void restoreSender(SenderIdentity sender) {
+        XaBranchSend send = new XaBranchSend(null, sender);
+        sends.replaceAll(unknown -> send);
+    }
+
+    boolean hasLarge() {
+        return !spilledSends.isEmpty();
+    }
+
+    /** The journaled sends in order. They follow all in-memory sends. */
+    List<SpilledSends> spilledSends() {
+        return spilledSends;
+    }
+
+    /** Also blocks the message's group: no other transaction may overtake this one, which can still roll back. */
+    public void addConsumed(MessageQueue queue, QueueEntryChunk chunk, int index) {
+        consumed.computeIfAbsent(queue, key -> new LockedMessages()).add(chunk, index);
+        hasGroups |= chunk.group(index) != MessageGroupKey.NONE;
+        chunk.holdGroup(index);
+    }
+
+    /** Lets a session that resumes the branch continue with the groups of the consumed messages. */
+    void resumeGroups(Object session) {
+        forEachIfGrouped((chunk, index) -> chunk.resumeGroup(index, session));
+    }
+
+    /** Blocks the groups again when a session leaves the branch. */
+    void holdGroups() {
+        forEachIfGrouped(QueueEntryChunk::holdGroup);
+    }
+
+    private void forEachIfGrouped(QueueEntryVisitor visitor) {
+        if (hasGroups) {
+            consumed().values().forEach(messages -> messages.forEach(visitor));
+        }
+    }
+
+    boolean isEmpty() {
+        return slots.isEmpty() && spilledSends.isEmpty() && consumed.isEmpty();
+    }
+
+    public int sentCount() {
+        int count = slots.size();
+        for (SpilledSends large : spilledSends) {
+            count += large.transaction().count();
+        }
+        return count;
+    }
+
+    /** The total size of the in-memory sends. */
+    long memoryLength() {
+        return memoryLength;
+    }
+
+    /** A target that has been deleted since the send, or null. */
+    SendTarget deletedTarget() {
+        for (XaBranchSend send : sends) {
+            if (send.target() != null && send.target().isDeleted()) {
+                return send.target();
+            }
+        }
+        for (SpilledSends large : spilledSends) {
+            if (large.transaction().deletedTarget() != null) {
+                return large.transaction().deletedTarget();
+            }
+        }
+        return null;
+    }
+
+    /** The closed gate of one of the branch's destinations, or null. */
+    DestinationSendGate closedGate() {
+        Set<SendTarget> targets = new LinkedHashSet<>();
+        sends.forEach(send -> targets.add(send.target()));
+        spilledSends.forEach(large -> large.transaction().parts().forEach(part -> targets.add(part.target())));
+        targets.remove(null);
+        return DestinationSendGate.firstClosed(targets, consumed::containsKey);
+    }
+
+    public int consumedCount() {
+        int count = 0;
+        for (LockedMessages messages : consumed().values()) {
+            count += messages.count();
+        }
+        return count;
+    }
+
+    boolean holds(MessageQueue queue, long messageNumber) {
+        LockedMessages messages = consumed().get(queue);
+        return messages != null && messages.contains(messageNumber);
+    }
+
+    /** Visits the in-memory sends. */
+    void forEachSent(SentVisitor visitor) {
+        for (int i = 0; i < slots.size(); i++) {
+            long slot = slots.getLong(i);
+
+            visitor.onSent(memory.message(slot, content), sends.get(i));
+        }
+    }
+
+    /** The consumed messages by queue, excluding queues that have been deleted. */
+    Map<MessageQueue, LockedMessages> consumed() {
+        consumed.keySet().removeIf(MessageQueue::isDiscarded);
+        return consumed;
+    }
+
+    /** Releases all resources after the work was committed, or the consumed messages were requeued. */
+    public void clear() {
+        for (int i = 0; i < slots.size(); i++) {
+            memory.release(slots.getLong(i));
+        }
+        slots.clear();
+        sends.clear();
+        spilledSends.forEach(large -> transactions.rollBack(large.transaction()));
+        spilledSends.clear();
+        consumed.clear();
+        memoryLength = 0;
+        fanOutBytes = 0;
+    }
+
+    /** Requeues the consumed messages and discards the sends. */
+    void undo(RedeliveryHandler returns) {
+        consumed().forEach(returns::requeue);
+        clear();
+    }
+
+    void audit(StateAudit audit) {
+        slots.forEachLong(audit::addSlot);
+        spilledSends.forEach(large -> large.transaction().audit(audit));
+        consumed.forEach((queue, messages) -> {
+            if (!queue.isDiscarded()) {
+                messages.forEach(audit::addInFlight);
+            }
+        });
+    }
+}

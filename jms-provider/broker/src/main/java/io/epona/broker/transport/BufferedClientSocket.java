@@ -1,0 +1,181 @@
+package io.epona.broker.transport;
+
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.inbound.ClientSocketHandler;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.FrameBuffer;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.CachePrefetcher;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Adapts one client's frame link to the core's {@link ClientSocket}, and buffers its outgoing frames. */
+final class BufferedClientSocket implements ClientSocket, FrameListener {
+    private static final long MAX_BUFFERED = 1024 * 1024;
+
+    private final BrokerTransport transport;
+    private final FrameLink link;
+    private final OutboundBackpressure backpressure;
+    private final FrameBuffer frames;
+
+    private ClientSocketHandler handler;
+    private boolean isDirty;
+    private boolean isHeldUp;
+    private boolean isClosed;
+
+    BufferedClientSocket(BrokerTransport transport, FrameLink link, OutboundBackpressure backpressure) {
+        this.transport = transport;
+        this.link = link;
+        this.backpressure = backpressure;
+        this.frames = backpressure.newBuffer();
+    }
+
+    void bind(ClientSocketHandler peerHandler) {
+        handler = peerHandler;
+    }
+
+    @Override
+    public MutableDirectBuffer begin(int maxLength) {
+        return frames.begin(maxLength);
+    }
+
+    @Override
+    public int offset() {
+        return frames.offset();
+    }
+
+    @Override
+    public void end(int length) {
+        frames.end(length);
+        if (!isDirty) {
+            isDirty = true;
+            transport.markDirty(this);
+        }
+    }
+
+    /** Sends the buffered frames. */
+    void flush() {
+        isDirty = false;
+        if (isClosed) {
+            frames.clear();
+            return;
+        }
+        handler.onSent();
+        frames.writeTo(link);
+        resume();
+    }
+
+    /** Resumes deliveries if they were paused and the socket is writable again. */
+    void resume() {
+        if (isHeldUp && isWritable()) {
+            isHeldUp = false;
+            handler.onWritable();
+        }
+    }
+
+    @Override
+    public boolean isWritable() {
+        boolean isWritable =
+                !isClosed && backpressure.admits(this, isDirty) && frames.length() < MAX_BUFFERED && link.isWritable();
+        isHeldUp |= !isWritable;
+        return isWritable;
+    }
+
+    @Override
+    public boolean isWithinSocketBudget(boolean isAdministrator) {
+        return link.isWithinSocketBudget(isAdministrator);
+    }
+
+    @Override
+    public void onHandshakeComplete() {
+        link.setMaxFrameLength(Protocol.MAX_FRAME_LENGTH);
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            frames.writeTo(link);
+            isClosed = true;
+            link.close();
+        }
+    }
+
+    /** Closes the underlying socket, so that the client cannot open further connections on it. */
+    void closeSocket() {
+        link.closeSocket();
+    }
+
+    @Override
+    public long lastReadNs() {
+        return transport.isLongSaturated() ? System.nanoTime() : link.lastReadNs();
+    }
+
+    @Override
+    public List<String> certificateNames() {
+        return link.peerNames();
+    }
+
+    @Override
+    public String remoteAddress() {
+        return link.remoteAddress();
+    }
+
+    @Override
+    public void onFrame(DirectBuffer buffer, int offset, int length) {
+        try {
+            if (transport.isRunning()) {
+                handler.onFrame(buffer, offset, length);
+            }
+        } catch (Throwable e) {
+            transport.fail(e);
+        }
+    }
+
+    @Override
+    public CachePrefetcher cachePrefetcher() {
+        return transport.isRunning() ? handler.outlook() : null;
+    }
+
+    @Override
+    public void onFramesEnd() {
+        transport.requestCycle();
+    }
+
+    @Override
+    public void onMalformed(ErrorCode code, String reason) {
+        transport.guard(() -> handler.fail(code, reason));
+    }
+
+    @Override
+    public void onWritabilityChanged() {
+        updateReading();
+        if (link.isWritable()) {
+            isHeldUp = false;
+            transport.guard(handler::onWritable);
+        }
+    }
+
+    /**
+     * Stops reading from a client that does not read its own input, so that responses cannot pile up, and from all
+     * clients while the journal is saturated.
+     */
+    void updateReading() {
+        if (!isClosed) {
+            link.setReading(link.isWritable() && !transport.isSaturated());
+        }
+    }
+
+    @Override
+    public void onClosed() {
+        isClosed = true;
+        transport.remove(this);
+        frames.clear();
+        transport.guard(() -> {
+            handler.onClosed();
+            transport.requestCycle();
+        });
+    }
+}

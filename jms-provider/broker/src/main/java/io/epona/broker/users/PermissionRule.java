@@ -1,0 +1,49 @@
+package io.epona.broker.users;
+
+import io.epona.broker.settings.NamePattern;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One line of the permissions file: allows or denies permissions on destinations to users with one of the roles.
+ *
+ * @param text the line as written in the file
+ * @param roles {@link #EVERYBODY} matches all clients, including anonymous ones
+ */
+record PermissionRule(int line, String text, boolean isAllowing, Set<String> roles, Set<Permission> rights, List<DestinationPattern> destinations) {
+    static final String EVERYBODY = "*";
+
+    /** The destinations of one kind whose names match a pattern. */
+    record DestinationPattern(PermissionScope.Kind kind, NamePattern pattern) {
+        private boolean holdsAll(PermissionScope scope, boolean isPattern) {
+            return kind == scope.kind() && (isPattern ? pattern.covers(scope.name()) : pattern.matches(scope.name()));
+        }
+    }
+
+    boolean appliesTo(Set<String> userRoles, Permission right) {
+        return rights.contains(right) && (roles.contains(EVERYBODY) || !Collections.disjoint(roles, userRoles));
+    }
+
+    /**
+     * Whether the rule applies to a destination. For a topic wildcard, an allow rule must cover every topic that the
+     * wildcard can match, while a deny rule need match only one.
+     */
+    boolean decides(PermissionScope scope) {
+        boolean isPattern = scope.kind() == PermissionScope.Kind.TOPIC && NamePattern.isPattern(scope.name());
+        for (DestinationPattern place : destinations) {
+            boolean touches = isPattern
+                    && !isAllowing
+                    && place.kind() == scope.kind()
+                    && place.pattern().overlaps(scope.name());
+            if (touches || place.holdsAll(scope, isPattern)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    AuthorizationDecision decision() {
+        return new AuthorizationDecision(isAllowing, line, text);
+    }
+}

@@ -1,0 +1,167 @@
+package io.epona.broker.users;
+
+import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.Wildcards;
+import io.epona.protocol.text.TextLineReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The rules of a permissions file, one per line. The first matching rule decides, and an action that no rule matches is
+ * denied. Immutable and thread-safe.
+ *
+ * <pre>
+ * # allow or deny   roles    rights          destinations
+ * allow             billing  receive,browse  queue://orders queue://DLQ.orders
+ * </pre>
+ */
+public final class PermissionRules {
+    private static final AuthorizationDecision NO_RULE = new AuthorizationDecision(false, 0, "rule=none");
+    private static final String ALL = "all";
+    private static final int MIN_WORDS = 4;
+    /** Matches a comma that separates destinations, as opposed to one inside a name. */
+    private static final String NEXT_DESTINATION = ",(?=queue://|topic://|broker$|$)";
+    /** A name that contains spaces is quoted. */
+    private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
+
+    private final List<PermissionRule> rules;
+
+    private PermissionRules(List<PermissionRule> rules) {
+        this.rules = List.copyOf(rules);
+    }
+
+    /**
+     * Reads a permissions file.
+     *
+     * @throws IllegalArgumentException if a line is invalid; the message names the file and line
+     */
+    public static PermissionRules read(Path file) throws IOException {
+        List<PermissionRule> rules = new ArrayList<>();
+        int number = 0;
+        for (String line : TextLineReader.all(file)) {
+            number++;
+            String text = line.strip();
+            if (text.isEmpty() || text.startsWith("#")) {
+                continue;
+            }
+            try {
+                rules.add(parse(number, text));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "invalid permissions file: file=" + file + " line=" + number + " reason=" + e.getMessage(),
+                        e);
+            }
+        }
+        return new PermissionRules(rules);
+    }
+
+    private static PermissionRule parse(int line, String text) {
+        List<String> words = words(text);
+        if (words.size() < MIN_WORDS) {
+            throw new IllegalArgumentException(
+                    "expected allow or deny, roles, permissions and destinations, separated by spaces: words="
+                            + words.size());
+        }
+        boolean isAllowing = words.get(0).equals("allow");
+        if (!isAllowing && !words.get(0).equals("deny")) {
+            throw new IllegalArgumentException("a line must begin with allow or deny: word=" + words.get(0));
+        }
+        Set<String> roles = roles(words.get(1), isAllowing);
+        Set<Permission> rights = rights(words.get(2));
+        List<PermissionRule.DestinationPattern> places = new ArrayList<>();
+        for (String word : words.subList(MIN_WORDS - 1, words.size())) {
+            for (String destination : word.split(NEXT_DESTINATION)) {
+                places.add(place(PermissionScope.parse(destination), rights));
+            }
+        }
+        return new PermissionRule(line, String.join(" ", text.split("\\s+")), isAllowing, roles, rights, places);
+    }
+
+    /** Splits a line into words. A comma-separated list may have spaces after its commas. */
+    private static List<String> words(String text) {
+        List<String> words = new ArrayList<>();
+        Matcher matcher = WORD.matcher(text);
+        boolean isListOpen = false;
+        while (matcher.find()) {
+            String word = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
+            if (isListOpen) {
+                words.set(words.size() - 1, words.get(words.size() - 1) + word);
+            } else {
+                words.add(word);
+            }
+            isListOpen = word.endsWith(",") && words.size() < MIN_WORDS;
+        }
+        return words;
+    }
+
+    private static Set<String> roles(String list, boolean isAllowing) {
+        Set<String> roles = new TreeSet<>();
+        for (String role : list.split(",", -1)) {
+            if (!role.equals(PermissionRule.EVERYBODY)) {
+                User.checkRole(role);
+            }
+            roles.add(role);
+        }
+        if (!isAllowing && roles.contains(User.ADMIN)) {
+            throw new IllegalArgumentException("role has all permissions and cannot be denied: role=" + User.ADMIN);
+        }
+        return roles;
+    }
+
+    private static Set<Permission> rights(String list) {
+        if (list.equals(ALL)) {
+            return EnumSet.allOf(Permission.class);
+        }
+        Set<Permission> rights = EnumSet.noneOf(Permission.class);
+        for (String right : list.split(",", -1)) {
+            rights.add(Permission.named(right));
+        }
+        return rights;
+    }
+
+    private static PermissionRule.DestinationPattern place(PermissionScope scope, Set<Permission> rights) {
+        if (scope == PermissionScope.BROKER && !rights.contains(Permission.ADMINISTER)) {
+            throw new IllegalArgumentException("only the administer permission applies to the broker: rights=" + rights);
+        }
+        for (String word : Wildcards.words(scope.name())) {
+            if (word.length() > 1 && (word.contains(Wildcards.ONE_WORD) || word.contains(Wildcards.ANY_WORDS))) {
+                throw new IllegalArgumentException("wildcards * and # must be whole words between dots: word=" + word);
+            }
+        }
+        return new PermissionRule.DestinationPattern(scope.kind(), NamePattern.of(scope.name()));
+    }
+
+    List<PermissionRule> rules() {
+        return rules;
+    }
+
+    /** @param roles the user's roles; empty for an anonymous client */
+    AuthorizationDecision decide(Set<String> roles, Permission right, PermissionScope scope) {
+        for (PermissionRule rule : rules) {
+            if (rule.appliesTo(roles, right) && rule.decides(scope)) {
+                return rule.decision();
+            }
+        }
+        return NO_RULE;
+    }
+
+    /** Describes the rules that name an unknown role, which may be a typo. */
+    public List<String> unknownRoles(Set<String> knownRoles) {
+        List<String> strangers = new ArrayList<>();
+        for (PermissionRule rule : rules) {
+            for (String role : rule.roles()) {
+                if (!role.equals(PermissionRule.EVERYBODY) && !role.equals(User.ADMIN) && !knownRoles.contains(role)) {
+                    strangers.add("role=" + role + " line=" + rule.line());
+                }
+            }
+        }
+        return strangers;
+    }
+}

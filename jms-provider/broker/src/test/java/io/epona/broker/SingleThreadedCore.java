@@ -1,0 +1,188 @@
+package io.epona.broker;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.core.BrokerCore;
+import io.epona.broker.inbound.ClientSocketHandler;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.Users;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.VolatileJournal;
+import io.epona.protocol.Durability;
+import io.epona.protocol.Protocol;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.agrona.MutableDirectBuffer;
+
+/** A core in memory on the test's thread, with sockets and a clock that fail on demand. Only timers without a delay run. */
+final class SingleThreadedCore implements BrokerEventLoop, DurabilityListener {
+    private static final Runnable NO_FAULT = () -> {};
+
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final BrokerCore core;
+    private Runnable onNextTime = NO_FAULT;
+    private long lastConnection;
+
+    SingleThreadedCore() throws Exception {
+        CoreSettings settings = new CoreSettings(
+                Limits.defaults(),
+                CoreSettings.DEFAULT_GRACE_MS,
+                false,
+                Durability.MEMORY,
+                DestinationSettings.DEFAULT,
+                Users.none(),
+                CoreSettings.XaSettings.DEFAULT);
+        core = new BrokerCore(settings, recovery -> new VolatileJournal(this), this, this::time);
+        core.start();
+    }
+
+    BrokerCore core() {
+        return core;
+    }
+
+    /** Connects a new client and opens session 1. */
+    Socket connect(String clientId) throws IOException {
+        Socket socket = new Socket();
+        socket.client.hello(++lastConnection, false, clientId).openSession(1, lastConnection);
+        socket.take();
+        return socket;
+    }
+
+    void onNextTime(Runnable fault) {
+        onNextTime = fault;
+    }
+
+    private long time() {
+        Runnable fault = onNextTime;
+        onNextTime = NO_FAULT;
+        fault.run();
+        return 1;
+    }
+
+    @Override
+    public Timer schedule(long delayMs, Runnable task) {
+        if (delayMs == 0) {
+            tasks.add(task);
+        }
+        return () -> tasks.remove(task);
+    }
+
+    @Override
+    public void requestCycle() {
+        // The test runs the cycles.
+    }
+
+    @Override
+    public void onDurable(long position) {
+        // The next cycle picks it up.
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        throw new AssertionError(cause);
+    }
+
+    /** Checks that each frame from the broker fits the space that it claimed and the limit of clients. */
+    final class Socket implements ClientSocket {
+        private final ClientSocketHandler handler = core.accept(this);
+        private final List<NioBuffer> received = new ArrayList<>();
+        private final WireClient client = new WireClient(() -> {}, new Frames(), InputStream.nullInputStream());
+        private Runnable onNextWrite = NO_FAULT;
+        private NioBuffer claimed;
+        private boolean isClosed;
+
+        /** The client that writes frames; responses are read with {@link #take}. */
+        WireClient client() {
+            return client;
+        }
+
+        void send(NioBuffer frame) {
+            handler.onFrame(frame, 0, frame.capacity());
+        }
+
+        /** Runs the core until it is idle, and returns the frames received since the last call. */
+        List<NioBuffer> take() {
+            do {
+                while (!tasks.isEmpty()) {
+                    tasks.remove().run();
+                }
+                core.endCycle();
+            } while (!tasks.isEmpty());
+            List<NioBuffer> frames = List.copyOf(received);
+            received.clear();
+            return frames;
+        }
+
+        void onNextWrite(Runnable fault) {
+            onNextWrite = fault;
+        }
+
+        boolean isClosed() {
+            return isClosed;
+        }
+
+        private final class Frames extends ByteArrayOutputStream {
+            @Override
+            public void write(byte[] bytes) {
+                NioBuffer frame = new NioBuffer();
+                frame.wrap(bytes, Protocol.LENGTH_PREFIX, bytes.length - Protocol.LENGTH_PREFIX);
+                send(frame);
+            }
+        }
+
+        @Override
+        public MutableDirectBuffer begin(int maxLength) {
+            Runnable fault = onNextWrite;
+            onNextWrite = NO_FAULT;
+            fault.run();
+            claimed = NioBuffer.allocate(maxLength);
+            return claimed;
+        }
+
+        @Override
+        public int offset() {
+            return 0;
+        }
+
+        @Override
+        public void end(int length) {
+            assertTrue(length <= Protocol.MAX_FRAME_LENGTH, () -> "frame is too long: length=" + length);
+            received.add(claimed);
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public void onHandshakeComplete() {
+            // Frames of any length are accepted.
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+        }
+
+        @Override
+        public long lastReadNs() {
+            return 0;
+        }
+
+        @Override
+        public String remoteAddress() {
+            return "test";
+        }
+    }
+}

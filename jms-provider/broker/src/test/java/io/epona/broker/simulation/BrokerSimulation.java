@@ -1,0 +1,295 @@
+package io.epona.broker.simulation;
+
+import io.epona.journal.Journal;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.CloseConnectionEncoder;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.FaultDriver;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.RestartKind;
+import io.epona.testing.driver.SessionId;
+import io.epona.testing.model.ModelViolation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** A simulated broker with its clients and injected faults. The clients hide a crash as the real client does. */
+final class BrokerSimulation implements FaultDriver {
+    /** Enough loop time for work that the broker defers by a few milliseconds. */
+    private static final long SETTLE_MS = 25;
+
+    /** The broker checks its wall clock every second. */
+    static final long CLOCK_CHECK_MS = 1_100;
+
+    /** The bound in durability.md, with the allowance for many destinations. */
+    private static final int SPARE_SEGMENTS = 12;
+
+    /** Size of the records of the largest fan-out. */
+    private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
+
+    private static final long HOLDER_CHECK_MS = 20;
+    private static final int ADMIN = SessionId.CLIENTS;
+    private static final int IDS_PER_CLIENT = 10;
+
+    final SimulatedNode broker;
+
+    private final BrokerSetup setup;
+    private final WireCoverage coverage;
+    private final List<WireApplication> clients = new ArrayList<>();
+    private final List<ObservedDelivery> deliveries = new ArrayList<>();
+    private long lastId;
+    private boolean hasCrashed;
+    private boolean areSettingsChanged;
+
+    BrokerSimulation(BrokerSetup setup, WireCoverage coverage) {
+        this.setup = setup;
+        this.coverage = coverage;
+        broker = new SimulatedNode(setup);
+        for (int client = 0; client <= ADMIN; client++) {
+            clients.add(newClient(client));
+        }
+    }
+
+    private WireApplication newClient(int client) {
+        lastId += IDS_PER_CLIENT;
+        return new WireApplication(broker, coverage, setup, client, lastId, deliveries);
+    }
+
+    WireApplication client(int client) {
+        return clients.get(client);
+    }
+
+    /** The administrator's application. */
+    WireApplication admin() {
+        return clients.get(ADMIN);
+    }
+
+    WireApplication ownerOf(int consumer) {
+        return clients.stream()
+                .filter(client -> client.consumers.containsKey(consumer))
+                .findAny()
+                .orElseThrow();
+    }
+
+    void forgetConsumers(Predicate<WireConsumer> isGone) {
+        clients.forEach(client -> client.consumers.values().removeIf(isGone));
+    }
+
+    /**
+     * A non-durable subscription ends with its last open consumer, which also discards the messages held by closed
+     * ones.
+     */
+    void forgetEndedSubscriptions() {
+        List<WireConsumer> open = clients.stream()
+                .flatMap(client -> client.consumers.values().stream())
+                .filter(consumer -> !consumer.isClosed)
+                .toList();
+        forgetConsumers(consumer -> consumer.isClosed
+                && consumer.spec.destination().isTopic()
+                && consumer.isVolatile()
+                && open.stream().noneMatch(consumer::sharesSubscriptionWith));
+    }
+
+    void replace(int client) {
+        clients.set(client, newClient(client));
+        forgetEndedSubscriptions();
+    }
+
+    List<ObservedDelivery> takeDeliveries() {
+        // A schedule whose destination was missing tries again every second, and so does a limit that could not
+        // dead-letter.
+        boolean isPolling = areSettingsChanged || setup.has(Feature.SCHEDULES) && setup.has(Feature.NO_AUTO_CREATE);
+        areSettingsChanged = false;
+        broker.idle(isPolling ? CLOCK_CHECK_MS : SETTLE_MS);
+        List<ObservedDelivery> taken = List.copyOf(deliveries);
+        deliveries.clear();
+        return taken;
+    }
+
+    void onSettingsChanged() {
+        areSettingsChanged = true;
+    }
+
+    void settle() {
+        broker.idle(SETTLE_MS);
+    }
+
+    <T> T repeating(Supplier<T> call) {
+        return repeating(List.of(), call);
+    }
+
+    /**
+     * Makes a call, and once more if the broker crashes meanwhile.
+     *
+     * @param settling the deliveries that the call acknowledges
+     */
+    <T> T repeating(List<ObservedDelivery> settling, Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (SimulatedCrash crash) {
+            hasCrashed = true;
+            broker.restart(broker.anyCrash());
+            resume(clients, settling);
+            return call.get();
+        }
+    }
+
+    private void resume(List<WireApplication> resuming, List<ObservedDelivery> settling) {
+        resuming.forEach(client -> client.reopen(broker.random(), settling));
+        resuming.forEach(WireApplication::finishResume);
+    }
+
+    /** Resumes the clients that the broker has disconnected because a destination of theirs was deleted. */
+    void resumeDisconnected() {
+        String code = Integer.toString(ErrorCode.DESTINATION_DELETED.number());
+        resume(
+                clients.stream()
+                        .filter(client ->
+                                String.valueOf(client.wire.disconnection()).startsWith(code))
+                        .toList(),
+                List.of());
+    }
+
+    @Override
+    public void beginOperation(long seed) {
+        broker.reseed(seed);
+    }
+
+    @Override
+    public void checkHealth() {
+        List<String> discrepancies = broker.core().audit();
+        ModelViolation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);
+        ModelViolation.unless(broker.core().failedRequestCount() == 0, "request has failed", () -> "see the log");
+        for (WireApplication client : clients) {
+            ModelViolation.unless(client.wire.disconnection() == null, "client is disconnected", client.wire::disconnection);
+        }
+    }
+
+    @Override
+    public long nowMs() {
+        return broker.nowMs();
+    }
+
+    @Override
+    public void setClock(long newNowMs) {
+        broker.setClock(newNowMs);
+        repeating(() -> {
+            broker.idle(CLOCK_CHECK_MS);
+            return null;
+        });
+    }
+
+    @Override
+    public void restart(RestartKind how, Set<Integer> lostClients) {
+        settle();
+        broker.sync();
+        broker.restart(how);
+        lostClients.forEach(client -> clients.get(client).consumers.clear());
+        resume(
+                IntStream.rangeClosed(0, ADMIN)
+                        .filter(client -> !lostClients.contains(client))
+                        .mapToObj(clients::get)
+                        .toList(),
+                List.of());
+        lostClients.forEach(this::replace);
+        awaitRecovery();
+    }
+
+    /**
+     * Waits out the grace period and the wall-clock work that the broker deferred while waiting for former consumers.
+     */
+    private void awaitRecovery() {
+        broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
+        broker.setClock(broker.nowMs() + HOLDER_CHECK_MS);
+        broker.idle(CLOCK_CHECK_MS);
+    }
+
+    @Override
+    public void armCrash() {
+        broker.sync();
+        broker.crashAfter(broker.random().nextInt(1 << broker.random().nextInt(2, 8)));
+    }
+
+    @Override
+    public boolean disarmCrash() {
+        if (broker.isArmed()) {
+            // Right after the response, or during the broker's subsequent background work.
+            repeating(() -> {
+                if (broker.isArmed() && broker.random().nextBoolean()) {
+                    throw new SimulatedCrash();
+                }
+                settle();
+                return null;
+            });
+            broker.crashAfter(-1);
+        }
+        boolean wasCrash = hasCrashed;
+        hasCrashed = false;
+        if (wasCrash) {
+            awaitRecovery();
+        }
+        return wasCrash;
+    }
+
+    @Override
+    public void dropSocket(int client) {
+        WireApplication application = clients.get(client);
+        switch (broker.random().nextInt(3)) {
+            case 0 -> application.wire.breakOff();
+            case 1 -> {
+                application.session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE).sendDamaged(broker.random());
+                broker.await(() -> application.wire.disconnection() != null, "disconnection for a wrong checksum");
+            }
+            default -> {
+                // The broker notices only when the client reconnects.
+            }
+        }
+        resume(List.of(application), List.of());
+    }
+
+    @Override
+    public void loseClient(int client) {
+        WireConnection lost = clients.get(client).wire;
+        if (broker.random().nextBoolean()) {
+            lost.breakOff();
+            broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
+        } else {
+            WireConnection wire = admin().wire;
+            wire.ask(request -> new CloseConnectionEncoder()
+                            .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                            .request(request)
+                            .connection(lost.name())
+                            .limit())
+                    .accepted();
+        }
+        replace(client);
+    }
+
+    @Override
+    public boolean setDiskFull(boolean isFull) {
+        boolean isNoticed = broker.setDiskFull(isFull);
+        broker.idle(2 * CLOCK_CHECK_MS);
+        return isNoticed;
+    }
+
+    @Override
+    public void checkLogIsBounded() {
+        broker.drainPipeline();
+        broker.idle(30_000);
+        Journal journal = broker.journal();
+        long appended = journal.appendPosition();
+        broker.idle(CLOCK_CHECK_MS);
+        ModelViolation.unless(appended == journal.appendPosition(), "idle broker writes", () -> "position=" + appended);
+        long bound = 2 * (journal.liveLength() + (setup.has(Feature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
+                + (long) SPARE_SEGMENTS * journal.segmentLength();
+        ModelViolation.unless(
+                journal.logLength() <= bound + (setup.has(Feature.MAXIMUM_BODIES) ? Protocol.MAX_FRAME_LENGTH : 0),
+                "log does not shrink",
+                () -> "logLength=" + journal.logLength() + " liveLength=" + journal.liveLength() + " bound=" + bound);
+    }
+}

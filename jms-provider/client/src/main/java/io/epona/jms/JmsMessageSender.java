@@ -1,0 +1,103 @@
+package io.epona.jms;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.SessionSender;
+import io.epona.jms.listener.AsyncSend;
+import io.epona.jms.listener.CompletionListenerDispatcher;
+import io.epona.jms.message.EponaMessage;
+import io.epona.jms.message.ForeignMessageCopier;
+import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Sends the JMS messages of a session: sets the headers, encodes, and then waits for the broker or registers a
+ * completion listener. A lock serializes the application's thread and completion listeners that send.
+ */
+final class JmsMessageSender {
+    private static final int INITIAL_LENGTH = 4 * 1024;
+    /** A buffer that grew beyond this is not kept. */
+    private static final int KEPT_LENGTH = 1024 * 1024;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final SessionSender sender;
+    private final CompletionListenerDispatcher completions;
+    private final JmsMessageEncoder encoder = new JmsMessageEncoder();
+    private final String idPrefix;
+    private NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
+    private long messageCount;
+
+    JmsMessageSender(ClientSession session, CompletionListenerDispatcher completions) {
+        this.sender = session.sender();
+        this.completions = completions;
+        this.idPrefix = "ID:" + Long.toHexString(session.producerId()) + "-";
+    }
+
+    /**
+     * Sends a message. Without a listener, the broker has confirmed a persistent message on return.
+     *
+     * @param listener null for a synchronous send
+     */
+    void send(
+            MessageProducer producer,
+            EponaDestination destination,
+            Message message,
+            SendOptions options,
+            CompletionListener listener)
+            throws JMSException {
+        if (message == null) {
+            throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
+        }
+        DestinationValidator.requireSendable(destination);
+        long sequence;
+        lock.lock();
+        try {
+            EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
+            setHeaders(own, destination, options);
+            sequence = sender.send(encode(own), options.isPersistent(), listener == null, destination);
+            if (own != message) {
+                ForeignMessageCopier.copySendHeaders(own, message);
+            }
+            if (listener != null) {
+                completions.add(new AsyncSend(sequence, message, listener, sender, producer));
+            }
+        } finally {
+            lock.unlock();
+        }
+        if (listener == null && sequence != 0) {
+            sender.awaitSent(sequence, destination.name());
+        }
+    }
+
+    private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options) {
+        long nowMs = WallClock.nowMs();
+        message.setJMSDestination(destination);
+        message.setJMSDeliveryMode(options.deliveryMode());
+        message.setJMSPriority(options.priority());
+        message.setJMSTimestamp(options.isTimestampDisabled() ? 0 : nowMs);
+        message.setJMSDeliveryTime(later(nowMs, options.deliveryDelayMs()));
+        message.setDelayed(options.deliveryDelayMs() != 0);
+        message.setJMSExpiration(options.timeToLiveMs() == 0 ? 0 : later(nowMs, options.timeToLiveMs()));
+        message.setJMSMessageID(options.isMessageIdDisabled() ? null : idPrefix + ++messageCount);
+    }
+
+    private static long later(long nowMs, long durationMs) {
+        return durationMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + durationMs;
+    }
+
+    private EncodedMessageSlice encode(EponaMessage message) throws JMSException {
+        if (buffer.capacity() > KEPT_LENGTH) {
+            buffer = NioBuffer.growable(INITIAL_LENGTH);
+        }
+        int length = encoder.encode(message, buffer, 0);
+        return new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
+    }
+}

@@ -1,0 +1,415 @@
+package io.epona.jms;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.listener.CompletionListenerDispatcher;
+import io.epona.jms.listener.ListenerThreadPool;
+import io.epona.jms.listener.MessageListenerDispatcher;
+import io.epona.jms.message.Acknowledger;
+import io.epona.jms.message.EponaMessage;
+import io.epona.jms.message.JmsMessageDecoder;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.SubscriptionOptions;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state behind a JMS session, shared by its producers and consumers: acknowledgement mode, listener dispatch,
+ * transaction and close. Any thread.
+ */
+final class JmsSessionState {
+    private static final Logger LOG = LoggerFactory.getLogger(JmsSessionState.class);
+    /**
+     * The decoder is replaced after this many messages, before it is tenured: references stored in old objects cause
+     * work for the garbage collector.
+     */
+    private static final int FRESH_COUNT = 4_096;
+
+    private final SessionOwnerConnection connection;
+    private final ClientSession protocolSession;
+    private final SessionMonitor monitor;
+    private final int mode;
+    private final boolean isXa;
+    private final MessageListenerDispatcher dispatcher;
+    private final CompletionListenerDispatcher completions;
+    private final JmsMessageSender sender;
+    private final ServerSessionRunner loaded;
+    private JmsMessageDecoder decoder;
+    private int decodedCount;
+    private final Acknowledger acknowledger = this::acknowledge;
+    private final SessionCloser closer;
+    /** Guarded by the monitor. */
+    private final List<EponaConsumer> consumers = new ArrayList<>();
+
+    private volatile boolean isClosed;
+
+    private JmsSessionState(SessionOwnerConnection connection, ClientSession protocolSession, int mode, boolean isXa) {
+        this.isXa = isXa;
+        this.connection = connection;
+        this.protocolSession = protocolSession;
+        this.monitor = protocolSession.monitor();
+        this.decoder = new JmsMessageDecoder(connection.objectFilter());
+        this.mode = mode;
+        ListenerThreadPool threads = connection.listenerThreads();
+        this.dispatcher = new MessageListenerDispatcher(monitor, threads);
+        this.completions = new CompletionListenerDispatcher(monitor, threads);
+        monitor.onArrival(() -> {
+            dispatcher.scheduleIfReady();
+            completions.scheduleIfReady();
+        });
+        this.sender = new JmsMessageSender(protocolSession, completions);
+        this.loaded = new ServerSessionRunner(this);
+        this.closer = new SessionCloser(this, connection);
+    }
+
+    static JmsSessionState of(SessionOwnerConnection connection, ClientSession protocolSession, int mode) {
+        return new JmsSessionState(connection, protocolSession, mode, false);
+    }
+
+    /** Creates the state of an XA session. */
+    static JmsSessionState xa(SessionOwnerConnection connection, ClientSession protocolSession) {
+        return new JmsSessionState(connection, protocolSession, Session.SESSION_TRANSACTED, true);
+    }
+
+    ResumableConnection connectionLink() {
+        return connection.link();
+    }
+
+    /** The acknowledgement mode for a message received now. Lock held. */
+    int acknowledgeMode() {
+        assert monitor.isHeld();
+        return isXa && !protocolSession.branches().work().isActive() ? Session.AUTO_ACKNOWLEDGE : mode;
+    }
+
+    private void checkNotXa(String method) throws JMSException {
+        checkOpen();
+        if (isXa) {
+            throw JmsErrors.of(
+                    ErrorCode.TRANSACTION_IN_PROGRESS,
+                    "only the transaction manager can complete the transactions of an XA session: method=" + method);
+        }
+    }
+
+    ClientSession protocolSession() {
+        return protocolSession;
+    }
+
+    MessageListenerDispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    JmsMessageSender sender() {
+        return sender;
+    }
+
+    TemporaryDestinationFactory temporaries() throws JMSException {
+        checkOpen();
+        return connection.temporaries();
+    }
+
+    ServerSessionRunner loaded() {
+        return loaded;
+    }
+
+    /** Whether it still dispatches to listeners. */
+    boolean isOpen() {
+        monitor.lock();
+        try {
+            return !dispatcher.isEnding();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Whether the session belongs to this connection. */
+    boolean isOf(SessionOwnerConnection other) {
+        return connection == other;
+    }
+
+    int mode() {
+        return mode;
+    }
+
+    boolean isTransacted() {
+        return mode == Session.SESSION_TRANSACTED;
+    }
+
+    void checkOpen() throws JMSException {
+        if (isClosed) {
+            throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
+        }
+    }
+
+    /** Decodes a message that was delivered. Lock held. */
+    EponaMessage decode(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+        assert monitor.isHeld();
+        return decode(consumer, delivery, delivery.takeMessage());
+    }
+
+    /** Decodes a message without consuming it. Lock held. */
+    EponaMessage peek(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+        assert monitor.isHeld();
+        return decode(consumer, delivery, delivery.message());
+    }
+
+    private EponaMessage decode(ClientConsumer consumer, InboundDelivery delivery, byte[] encoded) throws JMSException {
+        if (++decodedCount == FRESH_COUNT) {
+            decoder = new JmsMessageDecoder(connection.objectFilter());
+            decodedCount = 0;
+        }
+        EponaMessage message = decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
+        if (delivery.isFirstInGroup()) {
+            message.markFirstInGroup();
+        }
+        message.acknowledgeWith(
+                mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE ? () -> acknowledge(consumer, delivery) : acknowledger);
+        return message;
+    }
+
+    /** Decodes a browsed message, which needs no acknowledgement. */
+    EponaMessage decodeBrowsed(InboundDelivery browsed) throws JMSException {
+        monitor.lock();
+        try {
+            byte[] encoded = browsed.takeMessage();
+            return decoder.decode(encoded, 0, encoded.length, browsed.deliveryCount());
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Whether the session acknowledges automatically. */
+    boolean isAutomatic() {
+        monitor.lock();
+        try {
+            int current = acknowledgeMode();
+            return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Acknowledges a consumed message, if the mode is automatic. Lock held. */
+    void settle(ClientConsumer consumer, InboundDelivery delivery) {
+        assert monitor.isHeld();
+        int current = acknowledgeMode();
+        if (current == Session.AUTO_ACKNOWLEDGE) {
+            protocolSession.receiving().acknowledge(consumer, delivery);
+        } else if (current == Session.DUPS_OK_ACKNOWLEDGE) {
+            protocolSession.receiving().acknowledgeLazily(consumer, delivery);
+        }
+    }
+
+    /** In the automatic modes the message is redelivered; in the others the application decides. */
+    void onListenerFailed() {
+        if (isAutomatic()) {
+            // The listener may have thrown because of an interrupt, which must not prevent the redelivery.
+            boolean wasInterrupted = Thread.interrupted();
+            try {
+                returnDeliveries();
+            } catch (JMSException e) {
+                LOG.warn("message could not be returned for redelivery", e);
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+    }
+
+    private void acknowledge(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+        checkOpen();
+        protocolSession.transactions().acknowledgeOnly(consumer, delivery);
+    }
+
+    /** Discards an expired message. Lock held. */
+    void discard(ClientConsumer consumer, InboundDelivery delivery) {
+        assert monitor.isHeld();
+        protocolSession.receiving().expire(consumer, delivery);
+    }
+
+    /** In the client and individual modes, acknowledges all consumed messages and blocks until that is durable. */
+    void acknowledge() throws JMSException {
+        checkOpen();
+        if (mode == Session.CLIENT_ACKNOWLEDGE || mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
+            protocolSession.transactions().acknowledge();
+        }
+    }
+
+    EponaConsumer openConsumer(EponaDestination destination, String selector, boolean isNoLocal) throws JMSException {
+        return open(destination, DestinationValidator.source(destination, selector, isNoLocal));
+    }
+
+    /** Opens a consumer of a named subscription; an unshared durable one needs a client id. */
+    EponaConsumer openConsumer(EponaDestination topic, String name, String selector, SubscriptionOptions terms)
+            throws JMSException {
+        checkOpen();
+        if (terms.isDurable() && !terms.isShared()) {
+            connection.requireClientId("subscription=" + name);
+        }
+        return open(topic, DestinationValidator.subscription(topic, name, selector, terms));
+    }
+
+    private EponaConsumer open(EponaDestination destination, ConsumerSourceSpec source) throws JMSException {
+        checkOpen();
+        EponaConsumer consumer = new EponaConsumer(
+                this,
+                destination,
+                source,
+                protocolSession.consumers().open(protocolSession.administration().resolveStartPosition(source)));
+        monitor.lock();
+        try {
+            if (!isClosed) {
+                consumers.add(consumer);
+                return consumer;
+            }
+        } finally {
+            monitor.unlock();
+        }
+        // A concurrent close has missed this consumer, and would not wait for its acknowledgements.
+        consumer.close();
+        throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
+    }
+
+    /** Removes a closed consumer. */
+    void remove(EponaConsumer consumer) {
+        monitor.lock();
+        try {
+            consumers.remove(consumer);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    void unsubscribe(String name) throws JMSException {
+        checkOpen();
+        if (name == null || name.isEmpty()) {
+            throw JmsErrors.of(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: subscription=" + name);
+        }
+        protocolSession.unsubscribe(DestinationValidator.requireSubscription(name));
+    }
+
+    void commit() throws JMSException {
+        requireTransaction("commit");
+        protocolSession.transactions().commit();
+    }
+
+    void rollback() throws JMSException {
+        requireTransaction("rollback");
+        returnDeliveries();
+    }
+
+    private void requireTransaction(String method) throws JMSException {
+        checkNotXa(method);
+        requireTransacted(method, true);
+        completions.checkNotInListener("Session." + method);
+        completions.await();
+    }
+
+    void recover() throws JMSException {
+        requireTransacted("recover", false);
+        returnDeliveries();
+    }
+
+    /** Blocks until the broker has requeued the unacknowledged messages. */
+    void returnDeliveries() throws JMSException {
+        protocolSession.transactions().recover();
+    }
+
+    private void requireTransacted(String method, boolean isRequired) throws JMSException {
+        checkOpen();
+        if (isTransacted() != isRequired) {
+            throw JmsErrors.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "method not allowed in this session mode: method=" + method + " transacted=" + isTransacted());
+        }
+    }
+
+    /** @throws jakarta.jms.IllegalStateException if called from any listener of this session */
+    void checkNotInListener(String method) throws JMSException {
+        dispatcher.checkNotInListener(method);
+        completions.checkNotInListener(method);
+    }
+
+    /**
+     * Once delivery has started, a session with a message listener is reserved for its listeners. Lock held.
+     *
+     * @throws jakarta.jms.IllegalStateException if a consumer has a message listener and the caller is not a listener
+     */
+    void checkNotReservedForListeners(String method) throws JMSException {
+        assert monitor.isHeld();
+        if (dispatcher.isListening() && !dispatcher.isCurrent() && !completions.isListenerThread()) {
+            throw JmsErrors.of(
+                    ErrorCode.ILLEGAL_STATE, "a consumer of the session has a message listener: method=" + method);
+        }
+    }
+
+    /** Blocks until no message listener is running, as long as the connection is being stopped. */
+    void awaitPause() throws JMSException {
+        if (!completions.isListenerThread()) {
+            // Skipped in a completion listener, because a message listener may be waiting for it.
+            dispatcher.awaitPause();
+        }
+    }
+
+    /**
+     * Closes the session. Blocks until running listeners have returned, which can use the session until then,
+     * completion listeners have been called, and acknowledgements are durable. A second call waits too.
+     */
+    void close() throws JMSException {
+        closer.run();
+    }
+
+    CompletionListenerDispatcher completions() {
+        return completions;
+    }
+
+    SessionCloser closer() {
+        return closer;
+    }
+
+    /**
+     * Makes blocked receives return null.
+     *
+     * @param receiver the receiving thread, null for any
+     * @param isAtOnce whether to end even those that were not yet blocked at the previous call
+     */
+    void endReceives(Thread receiver, boolean isAtOnce) {
+        monitor.lock();
+        try {
+            consumers.forEach(consumer -> consumer.endReceive(receiver, isAtOnce));
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /**
+     * Rejects all further calls, and blocks until receives have returned. That needs no deadline: a receive on a closed
+     * consumer at most finishes a request, which the request timeout bounds.
+     *
+     * @return false if it was already closed
+     */
+    boolean markClosed() {
+        monitor.lock();
+        try {
+            boolean wasOpen = !isClosed;
+            isClosed = true;
+            consumers.forEach(EponaConsumer::markClosed);
+            monitor.awaitArrival(() -> consumers.stream().noneMatch(EponaConsumer::isReceiving));
+            consumers.clear();
+            return wasOpen;
+        } finally {
+            monitor.unlock();
+        }
+    }
+}

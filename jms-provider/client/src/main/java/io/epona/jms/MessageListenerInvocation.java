@@ -1,0 +1,60 @@
+package io.epona.jms;
+
+import io.epona.jms.listener.ListeningConsumer;
+import io.epona.jms.listener.ListenerInvocation;
+import io.epona.jms.message.EponaMessage;
+import io.epona.jms.receive.InboundDelivery;
+import jakarta.jms.MessageListener;
+
+/** One invocation of a consumer's message listener. */
+final class MessageListenerInvocation implements ListenerInvocation {
+    private final JmsSessionState session;
+    private final EponaConsumer consumer;
+    private final MessageListener listener;
+    private final InboundDelivery delivery;
+    private final EponaMessage message;
+    private boolean isConsumed;
+
+    MessageListenerInvocation(
+            JmsSessionState session,
+            EponaConsumer consumer,
+            MessageListener listener,
+            InboundDelivery delivery,
+            EponaMessage message) {
+        this.session = session;
+        this.consumer = consumer;
+        this.listener = listener;
+        this.delivery = delivery;
+        this.message = message;
+    }
+
+    @Override
+    public void run() {
+        try {
+            listener.onMessage(message);
+            isConsumed = true;
+        } finally {
+            if (!isConsumed) {
+                session.onListenerFailed();
+            }
+        }
+    }
+
+    @Override
+    public void finish() {
+        session.protocolSession().branches().onListenerReturned();
+        if (isConsumed) {
+            consumer.settle(delivery);
+        }
+    }
+
+    @Override
+    public boolean isFor(ListeningConsumer other) {
+        return consumer == other;
+    }
+
+    @Override
+    public String toString() {
+        return message.toString();
+    }
+}

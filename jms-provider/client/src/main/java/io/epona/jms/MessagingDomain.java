@@ -1,0 +1,23 @@
+package io.epona.jms;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+
+/**
+ * The JMS messaging domain through whose interfaces an object was created. Queue-only objects reject topic methods, and
+ * vice versa.
+ */
+enum MessagingDomain {
+    ANY,
+    QUEUES,
+    TOPICS;
+
+    /** @throws jakarta.jms.IllegalStateException if this is the domain in which the method is not allowed */
+    void rejectIf(MessagingDomain refused, String method) throws JMSException {
+        if (this == refused) {
+            throw JmsErrors.of(
+                    ErrorCode.ILLEGAL_STATE, "method not allowed in this messaging domain: method=" + method + " domain=" + this);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.epona.jms;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.message.EponaMessage;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.SessionReceiver;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageListener;
+import java.util.ArrayDeque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The messages that connection consumers have loaded into a session, and the session's own listener, which {@link #run}
+ * invokes on an application server's thread. Guarded by the session's monitor.
+ */
+final class ServerSessionRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerSessionRunner.class);
+
+    private final JmsSessionState session;
+    private final SessionMonitor monitor;
+    private final SessionReceiver receiving;
+    private final ArrayDeque<ClientConsumer> loads = new ArrayDeque<>();
+    private MessageListener listener;
+
+    ServerSessionRunner(JmsSessionState session) {
+        this.session = session;
+        this.monitor = session.protocolSession().monitor();
+        this.receiving = session.protocolSession().receiving();
+    }
+
+    MessageListener listener() {
+        monitor.lock();
+        try {
+            return listener;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** @throws jakarta.jms.IllegalStateException if a consumer of the session has a listener */
+    void setListener(MessageListener newListener) throws JMSException {
+        monitor.lock();
+        try {
+            if (newListener != null && session.dispatcher().isListening()) {
+                throw JmsErrors.of(
+                        ErrorCode.ILLEGAL_STATE,
+                        "a consumer of the session has a message listener: method=Session.setMessageListener");
+            }
+            listener = newListener;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** @throws jakarta.jms.IllegalStateException if the session has a listener of its own. Lock held. */
+    void checkNoSessionListener(String method) throws JMSException {
+        assert monitor.isHeld();
+        if (listener != null) {
+            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "session has a message listener of its own: method=" + method);
+        }
+    }
+
+    /** Adds loaded messages. Lock held. */
+    void add(ClientConsumer loaded) {
+        assert monitor.isHeld();
+        loads.add(loaded);
+    }
+
+    /**
+     * Invokes the listener for each message in turn, and settles it according to the session's mode. Blocks while the
+     * connection is stopped or lost; returns when no message is left or the session is closed. If the thread is
+     * interrupted, the remaining messages are redelivered in the automatic acknowledgement modes.
+     *
+     * @throws jakarta.jms.IllegalStateException if there is no listener; the messages are requeued
+     */
+    void run() throws JMSException {
+        monitor.lock();
+        try {
+            while (awaitNext()) {
+                if (listener == null) {
+                    throw requeueAll();
+                }
+                deliverNext();
+            }
+        } catch (InterruptedException e) {
+            // The server may never run this session again.
+            session.onListenerFailed();
+            Thread.currentThread().interrupt();
+            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
+        } finally {
+            receiving.endBatch();
+            monitor.unlock();
+        }
+    }
+
+    private JMSException requeueAll() throws JMSException {
+        loads.clear();
+        session.returnDeliveries();
+        return JmsErrors.of(ErrorCode.ILLEGAL_STATE, "session has no message listener: method=Session.run");
+    }
+
+    /** Whether a message is left, even if it cannot be delivered yet. */
+    private boolean awaitNext() {
+        while (!loads.isEmpty() && !receiving.hasLoaded(loads.peek())) {
+            loads.poll();
+        }
+        return !loads.isEmpty() && !session.dispatcher().isEnding();
+    }
+
+    private void deliverNext() throws JMSException, InterruptedException {
+        session.protocolSession().branches().checkBranchNotEnded();
+        ClientConsumer load = loads.peek();
+        InboundDelivery delivery = session.dispatcher().isPaused() ? null : receiving.nextLoaded(load);
+        if (delivery == null) {
+            monitor.awaitArrival();
+            return;
+        }
+        EponaMessage message = decode(load, delivery);
+        if (message != null) {
+            call(load, delivery, message);
+        }
+    }
+
+    /** Returns null if the message has expired or cannot be decoded. */
+    private EponaMessage decode(ClientConsumer load, InboundDelivery delivery) {
+        try {
+            EponaMessage message = session.decode(load, delivery);
+            if (!EponaConsumer.isExpired(message)) {
+                return message;
+            }
+            session.discard(load, delivery);
+        } catch (JMSException e) {
+            LOG.warn("message could not be delivered to a session's listener", e);
+        }
+        return null;
+    }
+
+    private void call(ClientConsumer load, InboundDelivery delivery, EponaMessage message) {
+        MessageListener called = listener;
+        session.dispatcher().enterServerThread();
+        boolean isConsumed = false;
+        monitor.unlock();
+        try {
+            called.onMessage(message);
+            isConsumed = true;
+        } catch (Throwable e) {
+            // A failing listener must not stop the delivery of other messages.
+            LOG.warn("listener failed: message={}", message, e);
+        } finally {
+            if (!isConsumed) {
+                session.onListenerFailed();
+            }
+            monitor.lock();
+            session.dispatcher().leaveServerThread();
+            session.protocolSession().branches().onListenerReturned();
+        }
+        if (isConsumed) {
+            session.settle(load, delivery);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.epona.jms;
+
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.listener.ListenerThreadPool;
+import io.epona.jms.message.DeserializationFilter;
+import jakarta.jms.JMSException;
+import java.util.List;
+
+/** The operations of a JMS connection that its sessions need. Any thread. */
+interface SessionOwnerConnection {
+    ResumableConnection link();
+
+    ListenerThreadPool listenerThreads();
+
+    TemporaryDestinationFactory temporaries();
+
+    /** The allow-list for deserializing received object messages. */
+    DeserializationFilter objectFilter();
+
+    /** @throws jakarta.jms.IllegalStateException if there is no client id */
+    void requireClientId(String what) throws JMSException;
+
+    /** The sessions that are open, or being closed. */
+    List<JmsSessionState> sessions();
+
+    /** Removes a closed session. */
+    void remove(JmsSessionState session);
+}

@@ -1,0 +1,288 @@
+package io.epona.jms.link;
+
+import io.epona.jms.session.ClientFailure;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.EponaUri.Host;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/**
+ * Tries the {@linkplain BrokerAddressRotation addresses of a URI} in turn. An attempt lasts until the owner reports its success
+ * or failure. Event loop only.
+ */
+final class BrokerDialer {
+    private final EponaUri uri;
+    private final EventLoop loop;
+    private final SharedSockets sockets;
+    private final Function<FrameLink, FrameListener> onConnected;
+    private final Consumer<ClientFailure> onRoundFailed;
+    private final int timeoutMs;
+    private final BrokerAddressRotation targets;
+    private final Set<String> reasons = new LinkedHashSet<>();
+    /** The error code for this round: that of a rejection, which retrying may not fix, if there was one. */
+    private ErrorCode code = ErrorCode.CONNECT_FAILED;
+
+    /** Whether an attempt of this round failed because of a rejection by the broker or of its certificate. */
+    private boolean isRejected;
+    /**
+     * Whether a socket was ever accepted and then closed silently, as by a load balancer that has picked a follower.
+     */
+    private boolean wasDropped;
+    /** Incremented when an attempt ends, so that callbacks of earlier attempts are ignored. */
+    private int attempt;
+
+    private String target = "";
+    private SharedSockets.SocketKey socketKey;
+    /** Whether the current attempt uses an existing shared socket. */
+    private boolean isOnSharedSocket;
+
+    private ScheduledFuture<?> timer;
+
+    /**
+     * @param onConnected creates the listener for a connected link
+     * @param onRoundFailed receives the addresses that were tried, and why each failed
+     */
+    BrokerDialer(
+            EponaUri uri,
+            SharedEventLoop.Lease lease,
+            Function<FrameLink, FrameListener> onConnected,
+            Consumer<ClientFailure> onRoundFailed) {
+        this.uri = uri;
+        this.loop = lease.loop();
+        this.sockets = lease.sockets();
+        this.onConnected = onConnected;
+        this.onRoundFailed = onRoundFailed;
+        this.timeoutMs = uri.option(UriOption.CONNECT_TIMEOUT_MS);
+        this.targets = new BrokerAddressRotation(uri.hosts());
+    }
+
+    void startRound() {
+        allowRound();
+        next();
+    }
+
+    /** Treats the existing link as the current attempt; if it fails, a full round follows. */
+    void allowRound() {
+        reasons.clear();
+        code = ErrorCode.CONNECT_FAILED;
+        isRejected = false;
+        targets.startRound();
+        startTimer();
+    }
+
+    private void startTimer() {
+        stop();
+        int current = attempt;
+        timer = loop.schedule(
+                () -> failed(current, unreachable("no response within connectTimeoutMs=" + timeoutMs), false),
+                timeoutMs,
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** Ends the current attempt, whatever its outcome. */
+    void stop() {
+        attempt++;
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    /** Fails the current attempt and continues with the next address, or ends the round. */
+    void fail(ClientFailure reason) {
+        failed(attempt, reason, reason.equals(ClientFrameReader.LOST));
+    }
+
+    /** Whether several nodes may be behind the URI, so that a failed round may only mean that they are electing a leader. */
+    boolean mayReachCluster() {
+        return targets.areSeveral() || wasDropped && uri.vmName() == null;
+    }
+
+    /** Whether a first connection should be tried again after the round that has just failed. */
+    boolean isWorthRetrying() {
+        return mayReachCluster() && !isRejected;
+    }
+
+    private static ClientFailure unreachable(String text) {
+        return new ClientFailure(ErrorCode.CONNECT_FAILED, text);
+    }
+
+    private void failed(int failedAttempt, ClientFailure reason, boolean isDrop) {
+        if (failedAttempt == attempt) {
+            stop();
+            if (isOnSharedSocket) {
+                // The shared socket may just have closed, which says nothing about the broker.
+                startTimer();
+                dial(attempt);
+            } else {
+                reasons.add(target + " (" + reason.text() + ")");
+                boolean isRejection =
+                        reason.code() == ErrorCode.TLS_FAILED || reason.code() == ErrorCode.TOO_MANY_CONNECTIONS;
+                code = isRejection ? reason.code() : code;
+                isRejected |= isRejection && !isDrop;
+                wasDropped |= isDrop;
+                next();
+            }
+        }
+    }
+
+    private void next() {
+        if (targets.isRoundOver()) {
+            stop();
+            onRoundFailed.accept(new ClientFailure(code, String.join(", ", reasons)));
+            return;
+        }
+        startTimer();
+        int current = attempt;
+        if (targets.hasAddress()) {
+            connect(current);
+            return;
+        }
+        targets.nextHost();
+        if (uri.vmName() != null) {
+            target = "vm://" + uri.vmName();
+            connectInVm(current);
+        } else {
+            Host host = targets.host();
+            target = host.name() + ":" + host.port();
+            // A DNS lookup can block, which would stall all connections of the process.
+            CompletableFuture.supplyAsync(() -> BrokerAddressRotation.resolve(host), BrokerDialer::resolve)
+                    .thenAcceptAsync(addresses -> onResolved(current, addresses), loop);
+        }
+    }
+
+    private void onResolved(int current, List<InetSocketAddress> addresses) {
+        if (current == attempt) {
+            targets.onResolved(addresses);
+            connect(current);
+        }
+    }
+
+    private void connectInVm(int current) {
+        try {
+            Transports.connectInVm(uri.vmName(), endpoint(current))
+                    .addListener(future -> onOutcome(current, future.cause()));
+        } catch (RejectedExecutionException e) {
+            failed(current, unreachable("the broker's event loop has stopped"), false);
+        }
+    }
+
+    private Transports.Endpoint endpoint(int current) {
+        return new Transports.Endpoint(loop, link -> connected(current, link));
+    }
+
+    private void connect(int current) {
+        socketKey = new SharedSockets.SocketKey(
+                targets.nextAddress(),
+                uri.tls(),
+                uri.tls() == null ? null : targets.host().name());
+        target = targets.describe();
+        isOnSharedSocket = sockets.open(
+                socketKey,
+                uri.option(UriOption.CONNECTIONS_PER_SOCKET),
+                endpoint(current).listeners());
+        if (!isOnSharedSocket) {
+            dial(current);
+        }
+    }
+
+    private void dial(int current) {
+        isOnSharedSocket = false;
+        if (socketKey.tls() == null) {
+            Transports.connect(socketKey.address(), timeoutMs, endpoint(current))
+                    .addListener(future -> onOutcome(current, future.cause()));
+        } else {
+            SharedSockets.SocketKey wanted = socketKey;
+            // Reading certificate files can block too.
+            CompletableFuture.supplyAsync(() -> engine(wanted), BrokerDialer::resolve)
+                    .whenCompleteAsync((engine, failure) -> dialSecurely(current, engine, failure), loop);
+        }
+    }
+
+    private static SSLEngine engine(SharedSockets.SocketKey socketKey) {
+        try {
+            return socketKey.tls().engine(socketKey.host(), socketKey.address().getPort());
+        } catch (TlsException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private void dialSecurely(int current, SSLEngine engine, Throwable failure) {
+        if (failure != null) {
+            onOutcome(current, failure.getCause());
+        } else if (current == attempt) {
+            Transports.connect(socketKey.address(), timeoutMs, endpoint(current), engine)
+                    .addListener(future -> onOutcome(current, future.cause()));
+        }
+    }
+
+    /** Lets other connections use the socket of this link. */
+    void share(FrameLink link) {
+        if (uri.vmName() == null && uri.option(UriOption.CONNECTIONS_PER_SOCKET) > 1) {
+            sockets.add(socketKey, link);
+        }
+    }
+
+    void onEnded(FrameLink link) {
+        sockets.remove(link);
+    }
+
+    /** @param cause null if the socket is connected */
+    private void onOutcome(int current, Throwable cause) {
+        if (cause != null) {
+            boolean isOfTls = cause instanceof TlsException || cause instanceof SSLException;
+            failed(
+                    current,
+                    new ClientFailure(
+                            isOfTls ? ErrorCode.TLS_FAILED : ErrorCode.CONNECT_FAILED,
+                            cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()),
+                    isDrop(cause));
+        }
+    }
+
+    /** Whether the peer closed the socket during the TLS handshake, or reset it so early that even the connect failed. */
+    private static boolean isDrop(Throwable cause) {
+        return cause instanceof SSLException
+                ? cause.getCause() instanceof IOException && !(cause.getCause() instanceof SSLException)
+                : cause instanceof SocketException
+                        && String.valueOf(cause.getMessage()).contains("reset");
+    }
+
+    private FrameListener connected(int current, FrameLink link) {
+        if (current != attempt) {
+            link.close();
+            return new DiscardingFrameListener();
+        }
+        return onConnected.apply(link);
+    }
+
+    /**
+     * Runs a DNS lookup on a dedicated thread. The common pool will not do: the application may have all its threads
+     * waiting for this very connection.
+     */
+    private static void resolve(Runnable lookUp) {
+        Thread thread = new Thread(lookUp, "epona-client-resolver");
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

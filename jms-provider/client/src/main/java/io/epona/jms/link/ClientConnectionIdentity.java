@@ -1,0 +1,25 @@
+package io.epona.jms.link;
+
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriText;
+import java.util.UUID;
+
+/**
+ * Identifies a connection to the broker across reconnects.
+ *
+ * @param clientId the JMS client id, empty for none
+ * @param name the connection name that administrators see
+ */
+record ClientConnectionIdentity(UUID connectionId, String clientId, String name) {
+    private static final String PRODUCT = "Epona client";
+
+    /** Creates the identity of a new connection. */
+    static ClientConnectionIdentity of(EponaUri uri) {
+        String name = uri.text(UriText.CONNECTION_NAME);
+        return new ClientConnectionIdentity(UUID.randomUUID(), "", name == null || name.isBlank() ? PRODUCT : name);
+    }
+
+    ClientConnectionIdentity withClientId(String newClientId) {
+        return new ClientConnectionIdentity(connectionId, newClientId, name);
+    }
+}

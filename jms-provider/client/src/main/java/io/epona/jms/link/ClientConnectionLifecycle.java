@@ -1,0 +1,429 @@
+package io.epona.jms.link;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.wire.WelcomeDecoder;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
+final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnectionLifecycle.class);
+    /** Errors that are not retried, because the broker would close the connection again. */
+    private static final Set<ErrorCode> FATAL_CODES = EnumSet.of(
+            ErrorCode.MALFORMED_FRAME,
+            ErrorCode.UNSUPPORTED_VERSION,
+            ErrorCode.FRAME_TOO_LONG,
+            ErrorCode.NOT_EPONA,
+            ErrorCode.CLIENT_ID_IN_USE,
+            ErrorCode.CREDIT_EXCEEDED,
+            ErrorCode.PROTOCOL_VIOLATION,
+            ErrorCode.CLOSED_BY_ADMINISTRATOR,
+            ErrorCode.AUTHENTICATION_FAILED,
+            ErrorCode.AUTHENTICATION_REQUIRED);
+
+    private static final long CLOSE_TIMEOUT_MS = 1_000;
+
+    private final EponaUri uri;
+    private final Credentials credentials;
+    private final EventLoop loop;
+    private final ClientFrameWriter writer;
+    private final FrameRoutingTable routes;
+    private final TemporaryDestinationRegistry temporaryNames;
+    private final InboundFrameRouter router;
+    private final Consumer<ClientFailure> onFailure;
+    private final BrokerDialer dialer;
+    private final ReconnectScheduler resumption;
+    private final ClientHeartbeats heartbeats;
+    private final ResendLimit resends = new ResendLimit();
+    private ClientConnectionIdentity identity;
+    private volatile ClientConnectionState state = ClientConnectionState.NEW;
+    private ClientFrameReader reader;
+    /** Completed when the first connect or the first handshake ends. */
+    private CompletableFuture<Void> waiting = new CompletableFuture<>();
+
+    /** The sessions still to check during a resume, starting with the first that had not resumed at the last check. */
+    private final ArrayDeque<ClientSession> resuming = new ArrayDeque<>();
+
+    private final ReconnectBackoff initialBackoff = new ReconnectBackoff();
+    /** The deadline for retrying the initial connect. */
+    private long firstDeadlineNs;
+
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private boolean isHandshakeRequested;
+    private ClientFailure failure;
+    private volatile long brokerRunId;
+    private volatile int protocolVersion;
+    private volatile boolean checksSends;
+
+    ClientConnectionLifecycle(
+            ConnectTarget target,
+            SharedEventLoop.Lease lease,
+            ClientFrameWriter writer,
+            FrameRoutingTable routes,
+            TemporaryDestinationRegistry temporaryNames,
+            Consumer<ClientFailure> onFailure) {
+        this.uri = target.uri();
+        identity = ClientConnectionIdentity.of(uri);
+        this.credentials = target.credentials();
+        this.loop = lease.loop();
+        this.writer = writer;
+        this.routes = routes;
+        this.temporaryNames = temporaryNames;
+        this.onFailure = onFailure;
+        router = new InboundFrameRouter(routes, this::checkResumed);
+        dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
+        resumption = new ReconnectScheduler(uri, loop, dialer, this::onResumeTimeout);
+        heartbeats = new ClientHeartbeats(loop, writer);
+    }
+
+    /** From the last handshake; any thread. */
+    int protocolVersion() {
+        return protocolVersion;
+    }
+
+    /** Whether the broker checks permissions on sends, according to the last handshake; any thread. */
+    boolean checksSends() {
+        return checksSends;
+    }
+
+    /** The broker's run id from the last handshake, 0 before the first; any thread. */
+    long brokerRunId() {
+        return brokerRunId;
+    }
+
+    /** Whether a socket to a broker is established, with all sessions resumed; any thread. */
+    boolean isConnected() {
+        ClientConnectionState current = state;
+        return current == ClientConnectionState.LIVE || current == ClientConnectionState.IDLE;
+    }
+
+    /** See {@link ClientHeartbeats#unresponsiveNs}; any thread. */
+    long unresponsiveNs() {
+        return heartbeats.unresponsiveNs();
+    }
+
+    private void moveTo(ClientConnectionState next) {
+        if (!state.permits(next)) {
+            throw new IllegalStateException("illegal connection state transition: from=" + state + " to=" + next);
+        }
+        state = next;
+    }
+
+    /** Connects the first socket. */
+    void connect(CompletableFuture<Void> outcome) {
+        waiting = outcome;
+        startDialing();
+    }
+
+    private void startDialing() {
+        startFirstDeadline();
+        moveTo(ClientConnectionState.DIALING);
+        dialer.startRound();
+    }
+
+    private void startFirstDeadline() {
+        firstDeadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+    }
+
+    /** Starts the handshake on the first link, or on a new one if that was lost. */
+    void handshake(String clientId, CompletableFuture<Void> outcome) {
+        waiting = outcome;
+        if (state == ClientConnectionState.CLOSED) {
+            fail(waiting, new ClientFailure(ErrorCode.CLOSED, "connection is closed"));
+            return;
+        }
+        isHandshakeRequested = true;
+        identity = identity.withClientId(clientId);
+        if (state == ClientConnectionState.IDLE) {
+            startFirstDeadline();
+            dialer.allowRound();
+            sendHello();
+        } else {
+            startDialing();
+        }
+    }
+
+    private FrameListener onConnected(FrameLink link) {
+        dropUnwelcomed();
+        ClientFrameReader connected = new ClientFrameReader(link, this, router);
+        reader = connected;
+        if (credentials.isAnonymous()) {
+            onReachable();
+        } else {
+            connected.authenticate(new ClientScramHandshake(credentials, loop, () -> {
+                if (reader == connected) {
+                    onReachable();
+                }
+            }));
+        }
+        return connected;
+    }
+
+    /** The broker has accepted the link and authenticated the user, if there is one. */
+    private void onReachable() {
+        if (state == ClientConnectionState.LOST || isHandshakeRequested) {
+            sendHello();
+        } else {
+            dialer.stop();
+            moveTo(ClientConnectionState.IDLE);
+            waiting.complete(null);
+        }
+    }
+
+    private void sendHello() {
+        boolean isResumed = state == ClientConnectionState.LOST;
+        if (state == ClientConnectionState.DIALING || state == ClientConnectionState.IDLE) {
+            moveTo(ClientConnectionState.GREETING);
+        }
+        reader.writeNow(ConnectionControlFrames.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS)));
+    }
+
+    @Override
+    public void onWelcome(ClientFrameReader from, WelcomeDecoder welcome) {
+        if (from != reader) {
+            return;
+        }
+        if (welcome.protocolVersion() < Protocol.MIN_VERSION || welcome.protocolVersion() > Protocol.VERSION) {
+            from.end(new ClientFailure(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known="
+                            + Protocol.MIN_VERSION + "-" + Protocol.VERSION));
+            return;
+        }
+        dialer.stop();
+        protocolVersion = welcome.protocolVersion();
+        checksSends = welcome.checksSends() == 1;
+        dialer.share(from.link());
+        boolean isSameRun = welcome.brokerRunId() == brokerRunId;
+        brokerRunId = welcome.brokerRunId();
+        from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
+        writer.attach(from.link());
+        heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
+        if (state == ClientConnectionState.GREETING) {
+            moveTo(ClientConnectionState.LIVE);
+            waiting.complete(null);
+        } else {
+            resumption.onWelcomed();
+            resuming.clear();
+            resuming.addAll(routes.sessions());
+            temporaryNames.reopen(writer);
+            routes.sessions().forEach(session -> session.events().onLink(isSameRun));
+            checkResumed();
+        }
+    }
+
+    /** Completes the resume once all sessions have resumed. */
+    void checkResumed() {
+        if (state != ClientConnectionState.LOST || reader == null || !reader.isWelcomed()) {
+            return;
+        }
+        while (!resuming.isEmpty()
+                && (isClosed(resuming.peek()) || resuming.peek().events().isResumed())) {
+            resuming.poll();
+        }
+        if (resuming.isEmpty()) {
+            writer.write(ConnectionControlFrames.resumeComplete());
+            moveTo(ClientConnectionState.LIVE);
+            LOG.info(
+                    "connection resumed: broker={} lostForMs={}",
+                    reader.link().remoteAddress(),
+                    resumption.lostForMs());
+            resumption.onLive();
+        }
+    }
+
+    private boolean isClosed(ClientSession session) {
+        return routes.session(session.number()) != session;
+    }
+
+    /** Registers a session, which is opened now or on the next resume. */
+    void add(int number, ClientSession session) {
+        routes.add(number, session);
+        if (failure != null) {
+            session.events().onFailure(failure);
+        } else if (state == ClientConnectionState.CLOSED) {
+            session.events().onFailure(new ClientFailure(ErrorCode.CLOSED, "connection is closed"));
+        } else if (reader != null && reader.isWelcomed()) {
+            session.events().onLink(true);
+        }
+    }
+
+    @Override
+    public void onEnded(ClientFrameReader from, ClientFailure reason) {
+        dialer.onEnded(from.link());
+        if (state == ClientConnectionState.CLOSED) {
+            closed.complete(null);
+            return;
+        } else if (from != reader) {
+            return;
+        }
+        if (!FATAL_CODES.contains(reason.code())) {
+            // A stopping broker disconnects its clients one by one, so the reconnect must not reuse this socket.
+            from.link().stopSharing();
+        }
+        boolean wasWelcomed = reader.isWelcomed();
+        reader = null;
+        heartbeats.stop();
+        writer.detach();
+        if (wasWelcomed && reason.code() == ErrorCode.DAMAGED_IN_TRANSIT && !resends.mayRetry(reason.text())) {
+            fail(new ClientFailure(reason.code(), reason.text() + " attempts=" + ResendLimit.MAX_ATTEMPTS));
+            return;
+        }
+        switch (state) {
+            case IDLE -> moveTo(ClientConnectionState.NEW);
+            case DIALING, GREETING -> onHandshakeFailed(reason);
+            case LIVE -> onLost(reason);
+            case LOST -> onLostAgain(wasWelcomed, reason);
+            default -> {
+                // This side closed the link.
+            }
+        }
+    }
+
+    private void onHandshakeFailed(ClientFailure reason) {
+        if (FATAL_CODES.contains(reason.code())) {
+            dialer.stop();
+            moveTo(ClientConnectionState.NEW);
+            boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
+            fail(waiting, isOfLogin ? new ClientFailure(reason.code(), reason.text() + "; check the credentials") : reason);
+        } else {
+            if (state == ClientConnectionState.GREETING) {
+                moveTo(ClientConnectionState.DIALING);
+            }
+            dialer.fail(reason);
+        }
+    }
+
+    private void onLost(ClientFailure reason) {
+        if (FATAL_CODES.contains(reason.code())) {
+            fail(reason);
+        } else {
+            moveTo(ClientConnectionState.LOST);
+            LOG.warn("connection lost: code={} reason={}", reason.code().label(), reason.text());
+            routes.sessions().forEach(session -> session.events().onLinkLost());
+            resumption.onLost(reason.text());
+        }
+    }
+
+    private void onLostAgain(boolean wasWelcomed, ClientFailure reason) {
+        if (FATAL_CODES.contains(reason.code())) {
+            fail(reason);
+        } else if (wasWelcomed) {
+            routes.sessions().forEach(session -> session.events().onLinkLost());
+            resumption.onLost(reason.text());
+        } else {
+            dialer.fail(reason);
+        }
+    }
+
+    private void onRoundFailed(ClientFailure reason) {
+        dropUnwelcomed();
+        if (state == ClientConnectionState.LOST) {
+            resumption.onRoundFailed(reason.text());
+        } else if (dialer.isWorthRetrying() && System.nanoTime() < firstDeadlineNs) {
+            // A cluster may be in the middle of a leader election.
+            if (state == ClientConnectionState.GREETING) {
+                moveTo(ClientConnectionState.DIALING);
+            }
+            loop.schedule(this::dialAgain, initialBackoff.nextDelayMs(), TimeUnit.MILLISECONDS);
+        } else {
+            moveTo(ClientConnectionState.NEW);
+            // A rejection names its own remedy.
+            boolean needsAdvice = reason.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
+            String advice = needsAdvice ? "; is it running? If so, " + ClientFrameReader.PORT_ADVICE : "";
+            fail(waiting, new ClientFailure(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
+        }
+    }
+
+    private void dialAgain() {
+        if (state == ClientConnectionState.DIALING) {
+            dialer.startRound();
+        }
+    }
+
+    /** Closes a link whose handshake did not complete in time. */
+    private void dropUnwelcomed() {
+        if (reader != null) {
+            ClientFrameReader dropped = reader;
+            reader = null;
+            dropped.close();
+        }
+    }
+
+    private void onResumeTimeout(String reason) {
+        fail(new ClientFailure(
+                ErrorCode.CONNECT_FAILED,
+                "connection could not be resumed in time: lostForMs=" + resumption.lostForMs() + " tried=" + reason));
+    }
+
+    private void fail(ClientFailure reason) {
+        failure = reason;
+        moveTo(ClientConnectionState.FAILED);
+        LOG.warn("connection failed permanently: code={} reason={}", reason.code().label(), reason.text());
+        resumption.stop();
+        endReader();
+        routes.sessions().forEach(session -> session.fail(reason));
+        onFailure.accept(reason);
+    }
+
+    private static void fail(CompletableFuture<Void> outcome, ClientFailure reason) {
+        outcome.completeExceptionally(JmsErrors.of(reason.code(), reason.text()));
+    }
+
+    /**
+     * Sends the disconnect and closes the link.
+     *
+     * @param whenClosed runs once the last link is closed, or after a timeout
+     */
+    void close(Runnable whenClosed) {
+        moveTo(ClientConnectionState.CLOSED);
+        closed.thenRun(whenClosed);
+        resumption.stop();
+        ClientFailure reason = new ClientFailure(ErrorCode.CLOSED, "connection is closed");
+        routes.sessions().forEach(session -> session.fail(reason));
+        fail(waiting, reason);
+        if (reader == null) {
+            closed.complete(null);
+        } else {
+            // A broker that does not read must not block the close.
+            loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            endReader();
+        }
+    }
+
+    private void onCloseTimeout() {
+        if (!closed.isDone()) {
+            WaitTimeouts.warn("connectionClose", CLOSE_TIMEOUT_MS);
+            closed.complete(null);
+        }
+    }
+
+    private void endReader() {
+        heartbeats.stop();
+        if (reader != null) {
+            ClientFrameReader ended = reader;
+            reader = null;
+            if (ended.isWelcomed()) {
+                ended.writeNow(ConnectionControlFrames.disconnect(null, ""));
+            }
+            ended.close();
+        }
+        writer.detach();
+    }
+}

@@ -1,0 +1,63 @@
+package io.epona.jms.link;
+
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.scram.ScramClient;
+import io.epona.protocol.scram.ScramException;
+import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.channel.EventLoop;
+
+/** The client side of the mutual SCRAM authentication of one link. Event loop only. */
+final class ClientScramHandshake {
+    private final Credentials credentials;
+    private final EventLoop loop;
+    private final Runnable onDone;
+    private final ScramClient client;
+
+    /** @param onDone runs on the event loop once both sides have authenticated each other */
+    ClientScramHandshake(Credentials credentials, EventLoop loop, Runnable onDone) {
+        this.credentials = credentials;
+        this.loop = loop;
+        this.onDone = onDone;
+        client = new ScramClient(credentials.user());
+    }
+
+    OutgoingFrame begin() {
+        return ConnectionControlFrames.authenticate(client.first());
+    }
+
+    /**
+     * Key derivation is deliberately slow, so it runs off the event loop that all connections share. The loop may have
+     * stopped by the time it finishes.
+     */
+    void onChallenge(ClientFrameReader reader, String challenge) {
+        Thread thread = new Thread(() -> answer(reader, challenge), "epona-client-proof");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void answer(ClientFrameReader reader, String challenge) {
+        try {
+            OutgoingFrame proof = ConnectionControlFrames.proof(client.proof(challenge, credentials::keys));
+            Transports.execute(loop, () -> reader.writeNow(proof));
+        } catch (ScramException e) {
+            Transports.execute(loop, () -> reader.end(refusal(e)));
+        }
+    }
+
+    void onAuthenticated(ClientFrameReader reader, String serverFinal) {
+        try {
+            client.checkServer(serverFinal);
+            onDone.run();
+        } catch (ScramException e) {
+            reader.end(refusal(e));
+        }
+    }
+
+    private ClientFailure refusal(ScramException e) {
+        return new ClientFailure(
+                ErrorCode.AUTHENTICATION_FAILED,
+                "broker failed authentication: user=" + credentials.user() + " reason=" + e.getMessage());
+    }
+}

@@ -1,0 +1,269 @@
+package io.epona.jms.link;
+
+import io.epona.jms.branch.XaBranchListDecoder;
+import io.epona.jms.receive.InboundDeliveryBatch;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.session.ClientFailure;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
+import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchesListedDecoder;
+import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowsedDecoder;
+import io.epona.protocol.wire.ConsumerOpenedDecoder;
+import io.epona.protocol.wire.DeliveryDecoder;
+import io.epona.protocol.wire.DestinationsListedDecoder;
+import io.epona.protocol.wire.HeldRefusedDecoder;
+import io.epona.protocol.wire.InspectedDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.MessagesHandledDecoder;
+import io.epona.protocol.wire.ProducerCreditDecoder;
+import io.epona.protocol.wire.ResponseDecoder;
+import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendRejectedDecoder;
+import io.epona.protocol.wire.SessionOpenedDecoder;
+import java.util.HashSet;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+
+/** Decodes incoming frames and dispatches them to their session or consumer. Event loop only. */
+final class InboundFrameRouter {
+    private final FrameRoutingTable routes;
+    private final Runnable afterAnswer;
+    private final InboundDeliveryBatch arrivals = new InboundDeliveryBatch();
+
+    private final DeliveryDecoder delivery = new DeliveryDecoder();
+    private final SendConfirmedDecoder sendConfirmed = new SendConfirmedDecoder();
+    private final ProducerCreditDecoder credit = new ProducerCreditDecoder();
+    private final AcknowledgeConfirmedDecoder acknowledgeConfirmed = new AcknowledgeConfirmedDecoder();
+
+    /** @param afterAnswer runs after each response that may be the last one that a resume waits for */
+    InboundFrameRouter(FrameRoutingTable routes, Runnable afterAnswer) {
+        this.routes = routes;
+        this.afterAnswer = afterAnswer;
+    }
+
+    /** Returns false if the frame is not of a type that a broker sends. */
+    boolean route(MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        int template = header.templateId();
+        if (template != DeliveryDecoder.TEMPLATE_ID && template != SendConfirmedDecoder.TEMPLATE_ID) {
+            // The frame may concern consumers with batched deliveries, which must be processed first.
+            arrivals.dispatch();
+        }
+        switch (template) {
+            case DeliveryDecoder.TEMPLATE_ID -> onDelivery(delivery.wrapAndApplyHeader(buffer, offset, header));
+            case SendConfirmedDecoder.TEMPLATE_ID ->
+                onSendConfirmed(sendConfirmed.wrapAndApplyHeader(buffer, offset, header));
+            case ProducerCreditDecoder.TEMPLATE_ID -> onCredit(credit.wrapAndApplyHeader(buffer, offset, header));
+            case AcknowledgeConfirmedDecoder.TEMPLATE_ID ->
+                onAcknowledgeConfirmed(acknowledgeConfirmed.wrapAndApplyHeader(buffer, offset, header));
+            case SendRejectedDecoder.TEMPLATE_ID ->
+                onSendRejected(new SendRejectedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case SessionOpenedDecoder.TEMPLATE_ID ->
+                onSessionOpened(new SessionOpenedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ConsumerOpenedDecoder.TEMPLATE_ID ->
+                onConsumerOpened(new ConsumerOpenedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case HeldRefusedDecoder.TEMPLATE_ID ->
+                onHeldRefused(new HeldRefusedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BrowsedDecoder.TEMPLATE_ID ->
+                onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BrowseAnsweredDecoder.TEMPLATE_ID ->
+                onBrowseAnswered(new BrowseAnsweredDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case DestinationsListedDecoder.TEMPLATE_ID ->
+                onListed(new DestinationsListedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case InspectedDecoder.TEMPLATE_ID ->
+                onInspected(new InspectedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case MessagesHandledDecoder.TEMPLATE_ID ->
+                onHandled(new MessagesHandledDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ResponseDecoder.TEMPLATE_ID ->
+                onResponse(new ResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BranchAnsweredDecoder.TEMPLATE_ID ->
+                onBranchAnswered(new BranchAnsweredDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BranchesListedDecoder.TEMPLATE_ID ->
+                onBranchesListed(new BranchesListedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void onDelivery(DeliveryDecoder frame) {
+        ClientConsumer consumer = routes.consumer(frame.consumer());
+        if (consumer != null) {
+            int length = frame.messageLength();
+            frame.buffer().boundsCheck(frame.limit() + DeliveryDecoder.messageHeaderLength(), length);
+            byte[] message = new byte[length];
+            frame.getMessage(message, 0, length);
+            verify(message, frame.checksum(), frame.messageNumber());
+            InboundDelivery received = new InboundDelivery(
+                    frame.deliveryId(),
+                    frame.messageNumber(),
+                    frame.deliveryCount(),
+                    frame.flags().persistent(),
+                    message);
+            received.setGroup(frame.flags().grouped(), frame.flags().firstInGroup());
+            arrivals.add(consumer, received);
+        }
+    }
+
+    /** Checks the copy that the application will get. */
+    private static void verify(byte[] message, int checksum, long messageNumber) {
+        if (checksum != MessageChecksum.NONE && checksum != MessageChecksum.of(message, 0, message.length)) {
+            throw new DamagedMessageException(messageNumber);
+        }
+    }
+
+    /** Called when all available frames have been read. */
+    void endFrames() {
+        arrivals.dispatch();
+    }
+
+    private void onSendConfirmed(SendConfirmedDecoder frame) {
+        ClientSession session = routes.session(frame.session());
+        if (session != null) {
+            session.events().onSendConfirmed(frame.sequence());
+        }
+    }
+
+    private void onSendRejected(SendRejectedDecoder frame) {
+        ClientSession session = routes.session(frame.session());
+        if (session != null) {
+            long sequence = frame.sequence();
+            session.events().onSendRejected(sequence, new ClientFailure(ErrorCode.of(frame.code()), frame.text()));
+        }
+    }
+
+    private void onCredit(ProducerCreditDecoder frame) {
+        ClientSession session = routes.session(frame.session());
+        if (session != null) {
+            session.events().onCredit(frame.bytes());
+            afterAnswer.run();
+        }
+    }
+
+    private void onAcknowledgeConfirmed(AcknowledgeConfirmedDecoder frame) {
+        ClientSession session = routes.session(frame.session());
+        if (session != null) {
+            session.receiving().onAcknowledgeConfirmed(frame.sequence());
+        }
+    }
+
+    private void onSessionOpened(SessionOpenedDecoder frame) {
+        ClientSession session = routes.session(frame.session());
+        if (session != null) {
+            session.events().onOpened(frame);
+            afterAnswer.run();
+        }
+    }
+
+    private void onConsumerOpened(ConsumerOpenedDecoder frame) {
+        ClientConsumer consumer = routes.consumer(frame.consumer());
+        if (consumer != null) {
+            int request = (int) frame.request();
+            routes.takeRequest(request);
+            boolean hasHoldEnded = frame.holdEnded() == 1;
+            Set<Long> refused = new HashSet<>();
+            for (ConsumerOpenedDecoder.RefusedDecoder each : frame.refused()) {
+                refused.add(each.deliveryId());
+            }
+            consumer.events().onOpened(request, consumer, refused, hasHoldEnded);
+            afterAnswer.run();
+        }
+    }
+
+    private void onHeldRefused(HeldRefusedDecoder frame) {
+        ClientConsumer consumer = routes.consumer(frame.consumer());
+        if (consumer != null) {
+            Set<Long> refused = new HashSet<>();
+            for (HeldRefusedDecoder.RefusedDecoder each : frame.refused()) {
+                refused.add(each.deliveryId());
+            }
+            consumer.events().onHeldRefused(consumer, refused);
+        }
+    }
+
+    private void onBrowsed(BrowsedDecoder frame) {
+        ClientSession session = routes.session(frame.session());
+        if (session != null) {
+            int length = frame.messageLength();
+            frame.buffer().boundsCheck(frame.limit() + BrowsedDecoder.messageHeaderLength(), length);
+            byte[] message = new byte[length];
+            frame.getMessage(message, 0, length);
+            verify(message, frame.checksum(), frame.messageNumber());
+            InboundDelivery browsed = new InboundDelivery(
+                    0,
+                    frame.messageNumber(),
+                    frame.deliveryCount(),
+                    frame.flags().persistent(),
+                    message);
+            session.browsing().onMessage((int) frame.request(), browsed);
+        }
+    }
+
+    private void onBrowseAnswered(BrowseAnsweredDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            session.browsing()
+                    .onBatchEnd(
+                            (int) frame.request(),
+                            frame.lastMessage(),
+                            frame.priority(),
+                            frame.afterMessage(),
+                            frame.complete() != 0);
+            afterAnswer.run();
+        }
+    }
+
+    private void onListed(DestinationsListedDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            session.administration().onListed(frame);
+            afterAnswer.run();
+        }
+    }
+
+    private void onInspected(InspectedDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            session.administration().onInspected(frame);
+            afterAnswer.run();
+        }
+    }
+
+    private void onHandled(MessagesHandledDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            session.administration().onHandled(frame);
+            afterAnswer.run();
+        }
+    }
+
+    private void onBranchAnswered(BranchAnsweredDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            int code = frame.code();
+            session.branches().requests().onResponse((int) frame.request(), code, frame.text());
+        }
+    }
+
+    private void onBranchesListed(BranchesListedDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            int request = (int) frame.request();
+            session.branches().requests().onListed(request, XaBranchListDecoder.decode(frame));
+        }
+    }
+
+    private void onResponse(ResponseDecoder frame) {
+        ClientSession session = routes.takeRequest(frame.request());
+        if (session != null) {
+            int code = frame.code();
+            ClientFailure refusal = code == 0 ? null : new ClientFailure(ErrorCode.of(code), frame.text());
+            session.events().onResponse((int) frame.request(), refusal);
+            afterAnswer.run();
+        }
+    }
+}

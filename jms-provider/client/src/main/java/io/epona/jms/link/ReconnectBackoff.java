@@ -1,0 +1,24 @@
+package io.epona.jms.link;
+
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Exponential backoff between rounds of connection attempts, with jitter so that clients do not reconnect all at once.
+ */
+final class ReconnectBackoff {
+    private static final long FIRST_MS = 20;
+    private static final long LAST_MS = 500;
+
+    private long nextMs = FIRST_MS;
+
+    /** Returns a random delay between half and all of the current step. */
+    long nextDelayMs() {
+        long stepMs = nextMs;
+        nextMs = Math.min(LAST_MS, stepMs * 2);
+        return stepMs / 2 + ThreadLocalRandom.current().nextLong(stepMs / 2 + 1);
+    }
+
+    void reset() {
+        nextMs = FIRST_MS;
+    }
+}

@@ -1,0 +1,114 @@
+package io.epona.jms.link;
+
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Schedules reconnect attempts: the first at once, then rounds with growing backoff, until the resume timeout, which
+ * counts from the loss of the connection. Event loop only.
+ */
+final class ReconnectScheduler {
+    /**
+     * How long a leader election may take. Retries stay frequent during this time, since backing off would prolong the
+     * failover.
+     */
+    private static final long ELECTION_MS = 5_000;
+
+    private static final long QUICK_MS = 50;
+
+    private final EventLoop loop;
+    private final BrokerDialer dialer;
+    private final Consumer<String> onGivenUp;
+    private final long timeoutMs;
+    private final ReconnectBackoff backoff = new ReconnectBackoff();
+    private long lostAtNs;
+    private boolean isLost;
+    private String lastReason = "";
+    private ScheduledFuture<?> nextRound;
+    private ScheduledFuture<?> deadline;
+
+    /** @param onGivenUp receives the last failure reason once the deadline has passed */
+    ReconnectScheduler(EponaUri uri, EventLoop loop, BrokerDialer dialer, Consumer<String> onGivenUp) {
+        this.loop = loop;
+        this.dialer = dialer;
+        this.onGivenUp = onGivenUp;
+        this.timeoutMs = uri.option(UriOption.RESUME_TIMEOUT_MS);
+    }
+
+    /** The connection was lost, or lost again before {@link #onLive}. */
+    void onLost(String reason) {
+        lastReason = reason;
+        if (!isLost) {
+            isLost = true;
+            lostAtNs = System.nanoTime();
+            startDeadline();
+            dialer.startRound();
+        } else {
+            startDeadline();
+            scheduleRound();
+        }
+    }
+
+    /** Every address of a round has failed. */
+    void onRoundFailed(String reasons) {
+        lastReason = reasons;
+        scheduleRound();
+    }
+
+    private void scheduleRound() {
+        if (nextRound == null) {
+            long delayMs = backoff.nextDelayMs();
+            boolean isElection = dialer.mayReachCluster() && lostForMs() < ELECTION_MS;
+            nextRound = loop.schedule(
+                    this::startNextRound, isElection ? Math.min(delayMs, QUICK_MS) : delayMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void startNextRound() {
+        // An in-VM round may fail before the call below returns, and must still be able to schedule the next one.
+        nextRound = null;
+        dialer.startRound();
+    }
+
+    private void startDeadline() {
+        if (timeoutMs > 0) {
+            long remainingMs = Math.max(0, timeoutMs - lostForMs());
+            deadline = loop.schedule(this::giveUp, remainingMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void giveUp() {
+        stop();
+        onGivenUp.accept(lastReason);
+    }
+
+    /** The handshake has succeeded: the deadline is suspended while the link lasts. */
+    void onWelcomed() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    /** All sessions have resumed. */
+    void onLive() {
+        isLost = false;
+        backoff.reset();
+    }
+
+    void stop() {
+        onWelcomed();
+        if (nextRound != null) {
+            nextRound.cancel(false);
+        }
+        dialer.stop();
+    }
+
+    /** Milliseconds since the loss. */
+    long lostForMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lostAtNs);
+    }
+}

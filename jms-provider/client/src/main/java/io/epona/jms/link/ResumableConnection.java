@@ -1,0 +1,298 @@
+package io.epona.jms.link;
+
+import io.epona.jms.branch.XaSessionTransport;
+import io.epona.jms.branch.XaParticipantRegistry;
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.SessionLinkPhase;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.IsolatedThreads;
+import io.epona.protocol.transport.ClientEventLoop;
+import io.epona.protocol.transport.Transports;
+import jakarta.jms.JMSException;
+import java.security.SecureRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import javax.transaction.xa.XAException;
+
+/**
+ * A logical connection to a broker that survives the loss of its socket. It connects at once, but performs the
+ * handshake only when its client id is final; from then on it reconnects transparently. Any thread; blocking methods
+ * are marked.
+ */
+public final class ResumableConnection implements XaSessionTransport {
+    private static final long WATCH_INTERVAL_MS = 1_000;
+
+    private final ClientRuntime runtime;
+    private final EponaUri uri;
+    private final ClientEventLoop loop;
+    private final ClientFrameWriter writer;
+    private final FrameRoutingTable routes = new FrameRoutingTable();
+    private final TemporaryDestinationRegistry temporaryNames = new TemporaryDestinationRegistry(() -> openSession(false));
+    private final ClientConnectionLifecycle lifecycle;
+    private final Consumer<JMSException> onFailure;
+    private final ReentrantLock handshakeLock = new ReentrantLock();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+    private final SecureRandom random = new SecureRandom();
+    private volatile boolean isCloseRequested;
+    private boolean isHandshakeDone;
+
+    private ResumableConnection(ConnectTarget target, ClientRuntime runtime, SharedEventLoop.Lease lease, Consumer<JMSException> onFailure) {
+        this.runtime = runtime;
+        this.uri = target.uri();
+        this.loop = lease.loop();
+        this.onFailure = onFailure;
+        writer = new ClientFrameWriter(loop);
+        lifecycle = new ClientConnectionLifecycle(
+                target, lease, writer, routes, temporaryNames, failure -> onFailure.accept(failure.toException()));
+    }
+
+    /**
+     * Connects a socket and authenticates the user, if there is one. Blocks for at most the connect timeout per host.
+     *
+     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently
+     * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
+     * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
+     */
+    public static ResumableConnection connect(ConnectTarget target, Consumer<JMSException> onFailure) throws JMSException {
+        return connect(target, ClientRuntime.SHARED, onFailure);
+    }
+
+    /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
+    public static ResumableConnection connect(ConnectTarget target, ClientRuntime runtime, Consumer<JMSException> onFailure)
+            throws JMSException {
+        ResumableConnection link = new ResumableConnection(target, runtime, runtime.loop().acquire(), onFailure);
+        boolean isConnected = false;
+        try {
+            link.await(link.lifecycle::connect, "connect");
+            isConnected = true;
+        } finally {
+            if (!isConnected) {
+                link.close();
+            }
+        }
+        return link;
+    }
+
+    /**
+     * Performs the handshake, unless it was done before. Blocks.
+     *
+     * @param clientId the JMS client id, empty for none
+     * @throws jakarta.jms.InvalidClientIDException if the client id is in use; the caller may try another
+     */
+    public void handshake(String clientId) throws JMSException {
+        handshakeLock.lock();
+        try {
+            if (!isHandshakeDone) {
+                await(outcome -> lifecycle.handshake(clientId, outcome), "handshake clientId=" + clientId);
+                isHandshakeDone = true;
+            }
+        } finally {
+            handshakeLock.unlock();
+        }
+    }
+
+    private void await(Consumer<CompletableFuture<Void>> action, String what) throws JMSException {
+        CompletableFuture<Void> outcome = new CompletableFuture<>();
+        execute(() -> action.accept(outcome));
+        try {
+            outcome.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted: " + what, e);
+        } catch (ExecutionException e) {
+            throw (JMSException) e.getCause();
+        }
+    }
+
+    /**
+     * @throws jakarta.jms.IllegalStateException if the connection was closed meanwhile and the event loop has stopped
+     */
+    private void execute(Runnable task) throws JMSException {
+        if (!Transports.execute(loop, task)) {
+            throw JmsErrors.of(ErrorCode.CLOSED, "connection is closed");
+        }
+    }
+
+    /** Blocks until the broker has opened the session. The handshake must be complete. */
+    public ClientSession openSession(boolean isTransacted) throws JMSException {
+        int number = routes.nextSession();
+        ClientSession session = new ClientSession(
+                this,
+                new SessionContext(number, uri, writer, new SessionMonitor(loop), new SessionLinkPhase(number)),
+                newProducerId(),
+                isTransacted);
+        try {
+            execute(() -> lifecycle.add(number, session));
+            session.awaitOpen();
+            return session;
+        } catch (JMSException e) {
+            remove(number);
+            throw e;
+        }
+    }
+
+    /**
+     * Producer ids must be unique across all clients, or the broker would discard sends as duplicates. 0 means none.
+     */
+    private long newProducerId() {
+        long id = random.nextLong();
+        while (id == 0) {
+            id = random.nextLong();
+        }
+        return id;
+    }
+
+    /**
+     * Disconnects, so that the broker discards the connection's state. Close the sessions first. Blocks until the
+     * disconnect is sent, for a second or two at most: a process that exits without it would leave its messages locked
+     * for a while. The close is deferred while a closed session takes part in an XA branch that can still be completed.
+     */
+    public void close() {
+        isCloseRequested = true;
+        if (routes.sessions().stream().noneMatch(ClientSession::isCloseDeferred)) {
+            end();
+        } else if (isWatched.compareAndSet(false, true)) {
+            Transports.execute(loop, this::pollDeferredClose);
+        }
+    }
+
+    /** Whether {@link #close} would keep the socket open for an XA branch, so that no disconnect closes the other sessions. */
+    public boolean isInAnyBranch() {
+        return routes.sessions().stream().anyMatch(session -> sharedBranches().involves(session.branches()));
+    }
+
+    /** Like {@link #close}, but never deferred: no transaction manager is left to complete the XA branches. */
+    public void abandon() {
+        isCloseRequested = true;
+        end();
+    }
+
+    /**
+     * Polls a deferred close: a transaction manager that was undeployed with its application completes nothing. Event
+     * loop.
+     */
+    private void pollDeferredClose() {
+        boolean isUsed = routes.sessions().stream()
+                .anyMatch(session -> session.isCloseDeferred() && sharedBranches().canEnd(session.branches()));
+        if (isUsed && !isClosed.get()) {
+            loop.schedule(this::pollDeferredClose, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        } else {
+            end();
+        }
+    }
+
+    private void end() {
+        if (isClosed.compareAndSet(false, true)) {
+            CompletableFuture<Void> said = new CompletableFuture<>();
+            loop.execute(() -> lifecycle.close(() -> said.complete(null)));
+            if (loop.inEventLoop()) {
+                // The event loop cannot wait for its own termination.
+                said.thenRun(() -> IsolatedThreads.newThread(runtime.loop()::release, "epona-client-end")
+                        .start());
+            } else {
+                said.join();
+                runtime.loop().release();
+            }
+        }
+    }
+
+    @Override
+    public XaParticipantRegistry sharedBranches() {
+        return runtime.branches();
+    }
+
+    @Override
+    public CloseDeadline closeDeadline() {
+        return CloseDeadline.of(uri, lifecycle::unresponsiveNs);
+    }
+
+    /** Whether a socket to a broker is established, with all sessions resumed. */
+    public boolean isConnected() {
+        return !isCloseRequested && lifecycle.isConnected();
+    }
+
+    public TemporaryDestinationRegistry temporaryNames() {
+        return temporaryNames;
+    }
+
+    @Override
+    public int protocolVersion() {
+        return lifecycle.protocolVersion();
+    }
+
+    @Override
+    public boolean checksSends() {
+        return lifecycle.checksSends();
+    }
+
+    /**
+     * Whether both connections share a runtime and, as far as is known, are or were last connected to the same broker.
+     */
+    public boolean canShareBranches(ResumableConnection other) {
+        return this == other
+                || runtime == other.runtime
+                        && lifecycle.brokerRunId() != 0
+                        && lifecycle.brokerRunId() == other.lifecycle.brokerRunId();
+    }
+
+    @Override
+    public int nextConsumer() {
+        return routes.nextConsumer();
+    }
+
+    @Override
+    public int addRequest(int session) {
+        return routes.addRequest(session);
+    }
+
+    @Override
+    public void add(ClientConsumer consumer) {
+        routes.add(consumer);
+    }
+
+    @Override
+    public void remove(ClientConsumer consumer) {
+        routes.remove(consumer);
+    }
+
+    @Override
+    public boolean isOpen(int session) {
+        return routes.session(session) != null;
+    }
+
+    @Override
+    public long queryBranchTimeoutMs() throws JMSException, XAException {
+        ClientSession session = openSession(false);
+        try {
+            return new XaTimeoutProbe(session).ask();
+        } finally {
+            session.close(closeDeadline(), false);
+        }
+    }
+
+    @Override
+    public void report(ClientFailure failure) {
+        onFailure.accept(failure.toException());
+    }
+
+    @Override
+    public void remove(int session) {
+        routes.removeSession(session);
+        Transports.execute(loop, lifecycle::checkResumed);
+        if (isCloseRequested) {
+            close();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.epona.jms.link;
+
+import io.epona.jms.receive.SessionRequestFrames;
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.PendingRequests;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.DestinationKind;
+import jakarta.jms.JMSException;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Creates, deletes and tracks the temporary destinations of a connection. They outlive the application's sessions, so
+ * an internal session sends the requests. Any thread; blocking methods are marked, and wait through an outage.
+ */
+public final class TemporaryDestinationRegistry {
+    /** The response is not awaited: if the destination is rejected, so is every later use of it. */
+    private static final int NO_REQUEST = 0;
+
+    private final Opener opener;
+    /** The prefix of all names. It is not the connection id, which other clients must not learn. */
+    private final String prefix = Protocol.TEMPORARY_PREFIX + UUID.randomUUID() + ".";
+
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final Set<Name> names = ConcurrentHashMap.newKeySet();
+    private final ReentrantLock opening = new ReentrantLock();
+    private ClientSession session;
+
+    /** Opens the internal session. */
+    interface Opener {
+        ClientSession open() throws JMSException;
+    }
+
+    TemporaryDestinationRegistry(Opener opener) {
+        this.opener = opener;
+    }
+
+    private record Name(DestinationKind kind, String text) {}
+
+    /**
+     * Creates a temporary destination and returns its unique name. Blocks.
+     *
+     * @throws jakarta.jms.ResourceAllocationException if the connection has too many
+     */
+    public String create(DestinationKind kind) throws JMSException {
+        Name name = new Name(kind, prefix + lastNumber.incrementAndGet());
+        names.add(name);
+        boolean isCreated = false;
+        try {
+            session()
+                    .request(
+                            request -> SessionRequestFrames.createTemporary(request, name.kind(), name.text()),
+                            "create temporary destination=" + name.text())
+                    .throwIfRejected();
+            isCreated = true;
+            return name.text();
+        } finally {
+            if (!isCreated) {
+                names.remove(name);
+            }
+        }
+    }
+
+    /** Deletes a temporary destination, unless it is already deleted. Blocks. */
+    public void delete(DestinationKind kind, String text) throws JMSException {
+        Name name = new Name(kind, text);
+        if (!names.contains(name)) {
+            return;
+        }
+        PendingRequests.Request request = session()
+                .request(number -> SessionRequestFrames.deleteTemporary(number, kind, text), "delete temporary destination=" + text);
+        ClientFailure refusal = request.rejection();
+        boolean wasDoneBefore =
+                request.isRepeated() && refusal != null && refusal.code() == ErrorCode.INVALID_DESTINATION;
+        if (!wasDoneBefore) {
+            request.throwIfRejected();
+        }
+        names.remove(name);
+    }
+
+    /** Whether the destination was created and has not been deleted. */
+    public boolean contains(DestinationKind kind, String text) {
+        return names.contains(new Name(kind, text));
+    }
+
+    private ClientSession session() throws JMSException {
+        opening.lock();
+        try {
+            if (session == null) {
+                session = opener.open();
+            }
+            return session;
+        } finally {
+            opening.unlock();
+        }
+    }
+
+    /** Recreates all destinations after a reconnect, before any frame that uses them. Event loop. */
+    void reopen(ClientFrameWriter writer) {
+        for (Name name : names) {
+            writer.write(SessionRequestFrames.createTemporary(NO_REQUEST, name.kind(), name.text()));
+        }
+    }
+}

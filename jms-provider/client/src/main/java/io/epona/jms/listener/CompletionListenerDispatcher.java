@@ -1,0 +1,174 @@
+package io.epona.jms.listener;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.ChunkedQueue;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+
+/**
+ * Reports the outcomes of a session's asynchronous sends to their completion listeners, one at a time and in send
+ * order. It runs independently of the session's message listeners, which may be waiting for a completion. Guarded by
+ * the session's monitor.
+ */
+public final class CompletionListenerDispatcher {
+    private final SessionMonitor monitor;
+    private final SerialListenerInvoker caller;
+    private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
+    private long addedCount;
+    /** The first so many sends are reported at once, even if their outcome is unknown. */
+    private long givenUpCount;
+    /** The producer of the running listener's send; used only by that listener's thread. */
+    private MessageProducer currentProducer;
+
+    public CompletionListenerDispatcher(SessionMonitor monitor, ListenerThreadPool threads) {
+        this.monitor = monitor;
+        caller = new SerialListenerInvoker(monitor, threads, this::next);
+    }
+
+    public void add(AsyncSend completion) {
+        monitor.lock();
+        try {
+            unreported.add(completion);
+            addedCount++;
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Requests a thread if an outcome can be reported. Lock held. */
+    public void scheduleIfReady() {
+        assert monitor.isHeld();
+        AsyncSend first = unreported.peek();
+        if (first != null && (first.isReady() || isGivenUp())) {
+            caller.schedule();
+        }
+    }
+
+    private boolean isGivenUp() {
+        return monitor.hasFailed() || addedCount - unreported.size() < givenUpCount;
+    }
+
+    private ListenerInvocation next() {
+        AsyncSend first = unreported.peek();
+        currentProducer = first == null ? null : first.producer();
+        if (first == null) {
+            return null;
+        } else if (first.isReady()) {
+            return unreported.poll().work();
+        }
+        return isGivenUp() ? unreported.poll().outcome(unknown()) : null;
+    }
+
+    private JMSException unknown() {
+        String text = "outcome of the send is unknown: ";
+        try {
+            monitor.checkAlive();
+            return JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, text + "closed before it was confirmed");
+        } catch (JMSException e) {
+            return JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, text + e.getMessage(), e);
+        }
+    }
+
+    /** The thread of the running listener; null if there is none. Takes the lock. */
+    public Thread thread() {
+        monitor.lock();
+        try {
+            return caller.thread();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Whether the caller is a completion listener of this session. */
+    public boolean isListenerThread() {
+        return caller.isListenerThread();
+    }
+
+    /** Whether the caller is the completion listener of one of this producer's sends. */
+    public boolean isListenerOf(MessageProducer producer) {
+        return isListenerThread() && currentProducer == producer;
+    }
+
+    /** @throws jakarta.jms.IllegalStateException if called from a completion listener, which would wait for itself */
+    public void checkNotInListener(String method) throws JMSException {
+        if (isListenerThread()) {
+            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "not allowed in a completion listener: method=" + method);
+        }
+    }
+
+    private long reportedCount() {
+        return addedCount - unreported.size() - (caller.current() == null ? 0 : 1);
+    }
+
+    /** Blocks until the listeners of all sends so far have returned. */
+    public void await() throws JMSException {
+        monitor.lock();
+        try {
+            long count = addedCount;
+            while (reportedCount() < count) {
+                monitor.awaitArrival();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while waiting for completion listeners", e);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /**
+     * Like {@link #await}, for a close: sends that are unconfirmed at the deadline are reported with an unknown
+     * outcome.
+     */
+    public void end(CloseDeadline limit) {
+        monitor.lock();
+        try {
+            long count = addedCount;
+            if (!monitor.awaitArrival(() -> reportedCount() >= count, limit, "sendCompletions")) {
+                giveUp(count);
+                monitor.awaitArrival(() -> reportedCount() >= count);
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private void giveUp(long count) {
+        givenUpCount = Math.max(givenUpCount, count);
+        monitor.signalArrival();
+    }
+
+    /** Blocks until all listeners have returned, including those of sends that listeners make. A timeout is logged. */
+    public void awaitAll(CloseDeadline limit) {
+        monitor.lock();
+        try {
+            monitor.awaitArrival(() -> reportedCount() == addedCount, limit, "sendCompletions");
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** As {@link #awaitAll}, for a caller that retries. Returns whether all listeners have returned. */
+    public boolean pollAll(long timeoutMs) {
+        monitor.lock();
+        try {
+            return monitor.pollArrival(() -> reportedCount() == addedCount, timeoutMs);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Stops waiting for confirmations, for current and future sends. */
+    public void abandonAll() {
+        monitor.lock();
+        try {
+            giveUp(Long.MAX_VALUE);
+        } finally {
+            monitor.unlock();
+        }
+    }
+}

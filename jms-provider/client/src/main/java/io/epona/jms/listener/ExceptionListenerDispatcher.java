@@ -1,0 +1,92 @@
+package io.epona.jms.listener;
+
+import jakarta.jms.ExceptionListener;
+import jakarta.jms.JMSException;
+import java.util.ArrayDeque;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports failures to a connection's exception listener, one at a time, on a thread that lives only while there are
+ * failures to report. Any thread; never blocks.
+ */
+public final class ExceptionListenerDispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(ExceptionListenerDispatcher.class);
+    /** The most failures queued for a listener that does not return; further ones are only logged. */
+    private static final int LIMIT = 1000;
+
+    /** The class loader of the application that created the connection. */
+    private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final ArrayDeque<JMSException> pending = new ArrayDeque<>();
+    private boolean isDispatching;
+    private volatile ExceptionListener listener;
+
+    public ExceptionListener listener() {
+        return listener;
+    }
+
+    public void setListener(ExceptionListener newListener) {
+        listener = newListener;
+    }
+
+    public void add(JMSException failure) {
+        if (listener == null) {
+            return;
+        }
+        lock.lock();
+        try {
+            if (pending.size() >= LIMIT) {
+                LOG.warn("exception listener backlog is full: unheard={}", pending.size(), failure);
+                return;
+            }
+            pending.add(failure);
+            if (!isDispatching) {
+                isDispatching = startThread();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean startThread() {
+        Thread thread = new Thread(this::dispatch, "epona-exception-listener");
+        thread.setDaemon(true);
+        try {
+            thread.start();
+            return true;
+        } catch (OutOfMemoryError e) {
+            // The system is out of threads. The next report tries again; this caller has other work to do.
+            LOG.warn("cannot start a thread for the exception listener: unheard={}", pending.size(), e);
+            return false;
+        }
+    }
+
+    private void dispatch() {
+        Thread.currentThread().setContextClassLoader(contextClassLoader);
+        for (JMSException failure = next(); failure != null; failure = next()) {
+            ExceptionListener told = listener;
+            try {
+                if (told != null) {
+                    told.onException(failure);
+                }
+            } catch (Throwable e) {
+                // A failing listener is still notified of the next failure.
+                LOG.warn("exception listener failed: failure={}", failure.getMessage(), e);
+            }
+        }
+    }
+
+    private JMSException next() {
+        lock.lock();
+        try {
+            JMSException failure = pending.poll();
+            isDispatching = failure != null;
+            return failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.epona.jms.listener;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.ChunkedQueue;
+import jakarta.jms.JMSException;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Dispatches messages to the listeners of a session, round robin and one at a time: on a pool thread or, for the
+ * session's own listener, on an application server's thread. Guarded by the session's monitor.
+ */
+public final class MessageListenerDispatcher {
+    private final SessionMonitor monitor;
+    private final SerialListenerInvoker caller;
+    /** The consumers with a listener. */
+    private final Set<ListeningConsumer> listening = new HashSet<>();
+    /** The consumers that may have a message, in turn order; usually few even among thousands. */
+    private final ChunkedQueue<ListeningConsumer> ready = new ChunkedQueue<>();
+
+    /** The application server's thread that is running the session's listener; usually null. */
+    private Thread serverThread;
+    /** Whether the connection is being stopped. */
+    private boolean isPaused;
+    /** Whether the session is being closed. */
+    private boolean isEnding;
+
+    public MessageListenerDispatcher(SessionMonitor monitor, ListenerThreadPool threads) {
+        this.monitor = monitor;
+        caller = new SerialListenerInvoker(monitor, threads, this::next);
+    }
+
+    /** Registers a consumer that now has a listener. Lock held. */
+    public void add(ListeningConsumer consumer) {
+        assert monitor.isHeld();
+        if (!isEnding) {
+            listening.add(consumer);
+            consumer.setListening(true);
+            enqueue(consumer);
+            monitor.signalArrival();
+        }
+    }
+
+    /** Queues a consumer that may have a message; the caller signals afterwards. Lock held. */
+    public void enqueue(ListeningConsumer consumer) {
+        assert monitor.isHeld();
+        if (consumer.isListening() && !consumer.isQueued()) {
+            consumer.setQueued(true);
+            ready.add(consumer);
+        }
+    }
+
+    /** Lock held. */
+    public void remove(ListeningConsumer consumer) {
+        assert monitor.isHeld();
+        listening.remove(consumer);
+        consumer.setListening(false);
+        if (consumer.isQueued()) {
+            consumer.setQueued(false);
+            ready.remove(consumer);
+        }
+    }
+
+    /** Requests a thread if a listener may have a message. Lock held. */
+    public void scheduleIfReady() {
+        assert monitor.isHeld();
+        if (mayCall() && !ready.isEmpty()) {
+            caller.schedule();
+        }
+    }
+
+    /** A session calls one listener at a time. */
+    private boolean mayCall() {
+        return serverThread == null && !isPaused && !monitor.hasFailed();
+    }
+
+    private ListenerInvocation next() {
+        while (mayCall() && !ready.isEmpty()) {
+            ListeningConsumer consumer = ready.poll();
+            consumer.setQueued(false);
+            ListenerInvocation work = consumer.nextForListener();
+            if (work != null) {
+                enqueue(consumer);
+                return work;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a consumer has a listener. Lock held. */
+    public boolean isListening() {
+        assert monitor.isHeld();
+        return !listening.isEmpty();
+    }
+
+    /** Whether dispatch is paused until the connection is started again. Lock held. */
+    public boolean isPaused() {
+        assert monitor.isHeld();
+        return isPaused;
+    }
+
+    /** Whether dispatch has stopped because the session is closing. Lock held. */
+    public boolean isEnding() {
+        assert monitor.isHeld();
+        return isEnding;
+    }
+
+    /** Blocks until no listener is running, then reserves dispatch for the calling thread. Lock held. */
+    public void enterServerThread() {
+        assert monitor.isHeld();
+        monitor.awaitArrival(() -> caller.current() == null && serverThread == null);
+        serverThread = Thread.currentThread();
+    }
+
+    /** Lock held. */
+    public void leaveServerThread() {
+        assert monitor.isHeld();
+        serverThread = null;
+        monitor.signalArrival();
+    }
+
+    /** Whether the caller is a message listener of this session, on a pool thread or an application server's. */
+    public boolean isCurrent() {
+        return caller.isListenerThread() || Thread.currentThread() == serverThread;
+    }
+
+    /** The thread of the running listener; null if there is none. Lock held. */
+    private Thread current() {
+        assert monitor.isHeld();
+        return serverThread == null ? caller.thread() : serverThread;
+    }
+
+    /** The thread of this consumer's running listener, or of any if the consumer is null; else null. Takes the lock. */
+    public Thread current(ListeningConsumer consumer) {
+        monitor.lock();
+        try {
+            boolean isMeant = consumer == null
+                    || caller.current() != null && caller.current().isFor(consumer);
+            return isMeant ? current() : null;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** @throws jakarta.jms.IllegalStateException if called from a message listener, which would wait for itself */
+    public void checkNotInListener(String method) throws JMSException {
+        if (isCurrent()) {
+            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "not allowed in a message listener: method=" + method);
+        }
+    }
+
+    /** Blocks until no message listener is running or the connection is started again. Throws if interrupted. */
+    public void awaitPause() throws JMSException {
+        monitor.lock();
+        try {
+            while (isPaused && current() != null) {
+                monitor.awaitArrival();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while waiting for message listeners", e);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /**
+     * Waits, up to the timeout, for a running listener to return, unless it is the caller.
+     *
+     * @param consumer whose listener to wait for, null for any
+     * @return false on a timeout
+     */
+    public boolean poll(ListeningConsumer consumer, long timeoutMs) {
+        monitor.lock();
+        try {
+            return monitor.pollArrival(() -> isCurrent() || current(consumer) == null, timeoutMs);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Pauses or resumes dispatch. Takes the lock. */
+    public void setPaused(boolean paused) {
+        monitor.lock();
+        try {
+            isPaused = paused;
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Stops dispatch permanently; a running listener finishes. */
+    public void stopListening() {
+        monitor.lock();
+        try {
+            isEnding = true;
+            listening.forEach(consumer -> consumer.setListening(false));
+            listening.clear();
+            ready.forEach(consumer -> consumer.setQueued(false));
+            ready.clear();
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+}

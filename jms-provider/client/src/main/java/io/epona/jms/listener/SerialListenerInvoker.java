@@ -1,0 +1,105 @@
+package io.epona.jms.listener;
+
+import io.epona.jms.session.SessionMonitor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Invokes a session's listeners one at a time, borrowing one of the {@link ListenerThreadPool} for as long as there is
+ * work. Guarded by the session's monitor.
+ */
+final class SerialListenerInvoker {
+    private static final Logger LOG = LoggerFactory.getLogger(SerialListenerInvoker.class);
+
+    private final SessionMonitor monitor;
+    private final ListenerThreadPool threads;
+    private final Supplier<ListenerInvocation> next;
+    private final Runnable turn = this::run;
+    /** The class loader of the application that created the session. */
+    private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
+
+    /** Whether a thread is running or has been requested. */
+    private boolean isScheduled;
+
+    /** Null while no thread is running. */
+    private ActiveWorker visit;
+
+    /**
+     * The running thread and its current invocation. A short-lived object, because storing each invocation in a
+     * long-lived one would cause work for the garbage collector.
+     */
+    private static final class ActiveWorker {
+        private final Thread thread = Thread.currentThread();
+        private ListenerInvocation current;
+    }
+
+    /** @param next supplies the next invocation, with the lock held; null if there is none now */
+    SerialListenerInvoker(SessionMonitor monitor, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
+        this.monitor = monitor;
+        this.threads = threads;
+        this.next = next;
+    }
+
+    /** Requests a thread unless one is already scheduled. Lock held. */
+    void schedule() {
+        assert monitor.isHeld();
+        if (!isScheduled) {
+            threads.execute(turn);
+            isScheduled = true;
+        }
+    }
+
+    /** The running invocation; null if there is none. Lock held. */
+    ListenerInvocation current() {
+        assert monitor.isHeld();
+        return visit == null ? null : visit.current;
+    }
+
+    /** The thread of the running listener; null if there is none. Lock held. */
+    Thread thread() {
+        return current() == null ? null : visit.thread;
+    }
+
+    /** Whether the calling thread is the running listener. */
+    boolean isListenerThread() {
+        ActiveWorker present = visit;
+        return present != null && present.thread == Thread.currentThread();
+    }
+
+    private void run() {
+        Thread.currentThread().setContextClassLoader(contextClassLoader);
+        ActiveWorker own = new ActiveWorker();
+        monitor.lock();
+        visit = own;
+        try {
+            for (own.current = next.get(); own.current != null; own.current = next.get()) {
+                callApplication(own);
+            }
+        } finally {
+            visit = null;
+            isScheduled = false;
+            monitor.unlock();
+            Thread.currentThread().setContextClassLoader(null);
+        }
+    }
+
+    private void callApplication(ActiveWorker own) {
+        ListenerInvocation work = own.current;
+        monitor.unlock();
+        try {
+            work.run();
+        } catch (Throwable e) {
+            // A failing listener must not stop delivery to the others.
+            LOG.warn("listener failed: message={}", work, e);
+        } finally {
+            // Clear an interrupt that the application left on this shared thread, so that the next listener does not
+            // see it.
+            Thread.interrupted();
+            monitor.lock();
+            work.finish();
+            own.current = null;
+            monitor.signalArrival();
+        }
+    }
+}

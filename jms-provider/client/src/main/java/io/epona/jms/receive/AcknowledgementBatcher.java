@@ -1,0 +1,167 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.SessionContext;
+import io.epona.protocol.Protocol;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Batches the acknowledgements of a session. Marking a delivery is cheap; just before a flush, one frame is written for
+ * everything marked since the last, and it is kept until the broker confirms it. The broker confirms on request: at
+ * once if a caller waits or a closed consumer is retained until then, otherwise for many frames together. Guarded by
+ * the session lock.
+ */
+public final class AcknowledgementBatcher {
+    /** A confirmation is requested after this many frames. */
+    private static final int CONFIRM_FRAMES = 64;
+    /** A confirmation is requested after this many deliveries. */
+    private static final int CONFIRM_DELIVERIES = 4_096;
+    /** A confirmation is requested after this time, so that an idle session retains nothing. */
+    private static final int CONFIRM_MS = 1_000;
+
+    private record Sent(long sequence, List<AckRange> ranges) {}
+
+    private final SessionContext context;
+    private final ClientFrameWriter writer;
+    private final SessionConsumerSet consumers;
+    private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
+    private final Runnable beforeFlush = this::writeScheduled;
+    private final Runnable askScheduled = this::askScheduled;
+    private long lastSequence;
+    /** The last sequence for which a confirmation was requested. */
+    private long requestedSequence;
+
+    private long unaskedDeliveries;
+    private boolean isScheduled;
+    private boolean isAskScheduled;
+
+    public AcknowledgementBatcher(SessionContext context, SessionConsumerSet consumers) {
+        this.context = context;
+        this.writer = context.writer();
+        this.consumers = consumers;
+    }
+
+    /** Writes the marked acknowledgements with the next flush; while disconnected, {@link #reopen} does that. */
+    void schedule() {
+        if (!isScheduled) {
+            isScheduled = writer.beforeFlush(beforeFlush);
+        }
+    }
+
+    /** Event loop, without the lock. */
+    private void writeScheduled() {
+        context.monitor().lock();
+        try {
+            isScheduled = false;
+            write();
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** Writes the marked acknowledgements; while disconnected, {@link #reopen} does that. */
+    public void write() {
+        List<AckRange> ranges = consumers.sendAcknowledgements();
+        for (int from = 0; from < ranges.size(); from += Protocol.MAX_GROUP_COUNT) {
+            add(ranges.subList(from, Math.min(ranges.size(), from + Protocol.MAX_GROUP_COUNT)));
+        }
+    }
+
+    /** Like {@link #write}, and requests a confirmation as soon as they are durable. */
+    void writeAndRequestConfirmation() {
+        write();
+        requestConfirmation();
+    }
+
+    /** Acknowledges a single delivery. */
+    void writeOnly(ClientConsumer consumer, long deliveryId) {
+        add(List.of(new AckRange(consumer, deliveryId, deliveryId)));
+    }
+
+    private void add(List<AckRange> ranges) {
+        assert context.monitor().isHeld();
+        Sent sent = new Sent(++lastSequence, ranges);
+        unconfirmed.add(sent);
+        boolean isAwaited = false;
+        for (AckRange range : ranges) {
+            unaskedDeliveries += range.to() - range.from() + 1;
+            isAwaited |= range.consumer().isClosing();
+        }
+        if (context.phase().isOnLink()) {
+            write(sent);
+            if (isAwaited || lastSequence - requestedSequence >= CONFIRM_FRAMES || unaskedDeliveries >= CONFIRM_DELIVERIES) {
+                requestConfirmation();
+            } else {
+                requestConfirmationLater();
+            }
+        }
+    }
+
+    private void requestConfirmationLater() {
+        if (!isAskScheduled) {
+            isAskScheduled = writer.schedule(askScheduled, CONFIRM_MS);
+        }
+    }
+
+    /** Event loop, without the lock. */
+    private void askScheduled() {
+        context.monitor().lock();
+        try {
+            isAskScheduled = false;
+            requestConfirmation();
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** While disconnected, {@link #reopen} sends the request. */
+    private void requestConfirmation() {
+        if (lastSequence > requestedSequence) {
+            requestedSequence = lastSequence;
+            unaskedDeliveries = 0;
+            if (context.phase().isOnLink()) {
+                writeConfirmationRequest();
+            }
+        }
+    }
+
+    private void writeConfirmationRequest() {
+        writer.write(SessionRequestFrames.acknowledge(context.number(), lastSequence, List.of()));
+    }
+
+    private void write(Sent sent) {
+        writer.write(SessionRequestFrames.acknowledge(context.number(), sent.sequence, sent.ranges));
+    }
+
+    /** Resends the unconfirmed acknowledgements after a reconnect, then those marked since. */
+    public void reopen() {
+        unconfirmed.forEach(this::write);
+        write();
+        if (!unconfirmed.isEmpty()) {
+            // A waiting caller may have requested its confirmation on the lost link.
+            requestedSequence = lastSequence;
+            writeConfirmationRequest();
+        }
+    }
+
+    /** @param onConfirmed called with the consumer of each confirmed range, so possibly several times per consumer */
+    void confirmTo(long sequence, Consumer<ClientConsumer> onConfirmed) {
+        while (!unconfirmed.isEmpty() && unconfirmed.peek().sequence <= sequence) {
+            for (AckRange range : unconfirmed.poll().ranges) {
+                range.consumer().deliveries().confirm(range.from(), range.to());
+                onConfirmed.accept(range.consumer());
+            }
+        }
+    }
+
+    /** Blocks until everything marked so far is durable; returns false on a timeout or connection failure. */
+    public boolean awaitConfirmed(CloseDeadline limit) {
+        writeAndRequestConfirmation();
+        long sequence = lastSequence;
+        return context.monitor()
+                .awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, limit);
+    }
+}

@@ -1,0 +1,108 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.PendingRequests;
+import io.epona.protocol.UriOption;
+import jakarta.jms.JMSException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Sends the requests of a session's queue browsers. Any thread; blocking methods take the session lock themselves. */
+public final class BrowseRequestSender {
+    private final SessionContext context;
+    private final SessionMonitor monitor;
+    private final PendingRequests requests;
+    /** The snapshots that await a response, by request number. */
+    private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
+
+    public BrowseRequestSender(SessionContext context, PendingRequests requests) {
+        this.context = context;
+        this.monitor = context.monitor();
+        this.requests = requests;
+    }
+
+    /**
+     * Blocks until the broker has validated the queue and the selector.
+     *
+     * @throws jakarta.jms.InvalidSelectorException if the selector is invalid
+     */
+    public void check(String queue, String selector) throws JMSException {
+        fetch(new BrowserSnapshot(queue, selector), 0);
+    }
+
+    /** Blocks until the broker has taken a snapshot of the queue and sent its first batch of messages. */
+    public BrowserSnapshot snapshot(String queue, String selector) throws JMSException {
+        BrowserSnapshot snapshot = new BrowserSnapshot(queue, selector);
+        fetch(snapshot, batchCount());
+        return snapshot;
+    }
+
+    /** Returns the next message, null at the end. Blocks if another batch has to be fetched. */
+    public InboundDelivery next(BrowserSnapshot snapshot) throws JMSException {
+        while (true) {
+            monitor.lock();
+            try {
+                InboundDelivery next = snapshot.poll();
+                if (next != null || snapshot.isComplete()) {
+                    return next;
+                }
+            } finally {
+                monitor.unlock();
+            }
+            fetch(snapshot, batchCount());
+        }
+    }
+
+    private int batchCount() {
+        return Math.max(1, context.uri().option(UriOption.PREFETCH_MESSAGES));
+    }
+
+    private void fetch(BrowserSnapshot snapshot, int messages) throws JMSException {
+        monitor.lock();
+        try {
+            int bytes = Math.max(1, context.uri().option(UriOption.PREFETCH_BYTES));
+            PendingRequests.Request request = requests.begin(
+                    number -> {
+                        awaited.put(number, snapshot);
+                        return SessionRequestFrames.browse(number, context.number(), snapshot, messages, bytes);
+                    },
+                    () -> {});
+            try {
+                requests.await(request, "browse destination=" + snapshot.queue());
+                request.throwIfRejected();
+            } finally {
+                awaited.remove(request.number());
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    // Called by the event loop; these methods take the lock
+
+    public void onMessage(int request, InboundDelivery message) {
+        monitor.lock();
+        try {
+            BrowserSnapshot snapshot = awaited.get(request);
+            if (snapshot != null) {
+                snapshot.onMessage(message);
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    public void onBatchEnd(int request, long lastMessage, int priority, long afterMessage, boolean isComplete) {
+        monitor.lock();
+        try {
+            BrowserSnapshot snapshot = awaited.remove(request);
+            if (snapshot != null) {
+                snapshot.onAnswered(lastMessage, priority, afterMessage, isComplete);
+            }
+            requests.complete(request, null);
+        } finally {
+            monitor.unlock();
+        }
+    }
+}

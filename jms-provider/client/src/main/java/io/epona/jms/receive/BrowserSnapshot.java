@@ -1,0 +1,75 @@
+package io.epona.jms.receive;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A browser's snapshot of a queue, fetched in batches: the messages received so far and the cursor. Guarded by the
+ * session lock.
+ */
+public final class BrowserSnapshot {
+    private static final int HIGHEST_PRIORITY = 9;
+
+    private final String queue;
+    private final String selector;
+    private final ArrayDeque<InboundDelivery> waiting = new ArrayDeque<>();
+    /** The messages of an incomplete response, which the broker resends if the link is lost. */
+    private final Map<Long, InboundDelivery> arriving = new LinkedHashMap<>();
+
+    private long lastMessage;
+    private long afterMessage;
+    private int priority = HIGHEST_PRIORITY;
+    private boolean isComplete;
+
+    BrowserSnapshot(String queue, String selector) {
+        this.queue = queue;
+        this.selector = selector;
+    }
+
+    String queue() {
+        return queue;
+    }
+
+    String selector() {
+        return selector;
+    }
+
+    /** The number of the snapshot's last message, 0 before it is taken. */
+    long lastMessage() {
+        return lastMessage;
+    }
+
+    /** The cursor: the next batch starts after the message with this number and {@link #priority()}. */
+    long afterMessage() {
+        return afterMessage;
+    }
+
+    int priority() {
+        return priority;
+    }
+
+    void onMessage(InboundDelivery message) {
+        arriving.putIfAbsent(message.messageNumber(), message);
+    }
+
+    /** Completes a batch and advances the cursor. */
+    void onAnswered(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast) {
+        waiting.addAll(arriving.values());
+        arriving.clear();
+        lastMessage = newLastMessage;
+        priority = newPriority;
+        afterMessage = newAfterMessage;
+        isComplete = isLast;
+    }
+
+    /** Whether everything was fetched. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Returns the next fetched message, null if there is none. */
+    InboundDelivery poll() {
+        return waiting.poll();
+    }
+}

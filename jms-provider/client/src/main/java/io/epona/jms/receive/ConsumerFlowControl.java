@@ -1,0 +1,69 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.ClientFrameWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides when the consumers of a session get credit, and when they may deliver to the application. Guarded by the
+ * session lock.
+ */
+public final class ConsumerFlowControl {
+    private final ClientFrameWriter writer;
+    /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
+    private final List<ClientConsumer> waiting = new ArrayList<>();
+
+    private final MessageGroupFence fence;
+
+    private boolean isStarted;
+    private boolean isRecovering;
+
+    public ConsumerFlowControl(ClientFrameWriter writer, MessageGroupFence fence) {
+        this.fence = fence;
+        this.writer = writer;
+    }
+
+    void setStarted(boolean started) {
+        isStarted = started;
+        if (started) {
+            waiting.forEach(this::grant);
+            waiting.clear();
+        }
+    }
+
+    boolean isStarted() {
+        return isStarted;
+    }
+
+    /** Deliveries that arrive during recovery are dropped; the broker redelivers them. */
+    void setRecovering(boolean recovering) {
+        isRecovering = recovering;
+    }
+
+    boolean isRecovering() {
+        return isRecovering;
+    }
+
+    public boolean mayDeliver(ClientConsumer consumer) {
+        return isFlowing(consumer) && !fence.isUp();
+    }
+
+    /** Like {@link #mayDeliver}, but ignores the group fence. */
+    boolean isFlowing(ClientConsumer consumer) {
+        return isStarted && !isRecovering && consumer.isOpenOnLink() && !consumer.isClosing();
+    }
+
+    boolean mayDeliverLoaded(ClientConsumer consumer) {
+        return isStarted && !isRecovering && consumer.isOpenOnLink();
+    }
+
+    /** Grants full credit to a consumer that has none. */
+    void grant(ClientConsumer consumer) {
+        if (!isStarted) {
+            waiting.removeIf(other -> other == consumer || other.isClosing());
+            waiting.add(consumer);
+        } else if (isFlowing(consumer) && !fence.isDraining()) {
+            consumer.prefetch().grantAll(consumer, writer);
+        }
+    }
+}

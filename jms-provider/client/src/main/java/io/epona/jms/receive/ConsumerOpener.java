@@ -1,0 +1,162 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.PendingRequests;
+import io.epona.protocol.UriOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Opens the consumers of a session on a link, and reopens them after a reconnect. Guarded by the session lock. */
+public final class ConsumerOpener {
+    /** The most deliveries listed per frame, so that one frame does not delay others for long. */
+    private static final int PIECE_COUNT = 4_000;
+
+    private final SessionContext context;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final PendingRequests requests;
+    private final Consumer<ClientFailure> onConsumerLost;
+    private final Set<ClientConsumer> unanswered = new HashSet<>();
+    private final List<LostDelivery> lostDeliveries = new ArrayList<>();
+    private Runnable onAnswer = () -> {};
+
+    /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
+    public ConsumerOpener(
+            SessionContext context,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            PendingRequests requests,
+            Consumer<ClientFailure> onConsumerLost) {
+        this.context = context;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.requests = requests;
+        this.onConsumerLost = onConsumerLost;
+    }
+
+    public void onEachAnswer(Runnable action) {
+        onAnswer = action;
+    }
+
+    public void onLost() {
+        unanswered.clear();
+        lostDeliveries.clear();
+        for (ClientConsumer consumer : consumers.all()) {
+            consumer.setOpenOnLink(false);
+            consumer.prefetch().revoke();
+        }
+    }
+
+    /**
+     * Reopens all consumers, reclaiming their unacknowledged deliveries.
+     *
+     * @param isSameRun whether the broker is the same run that made those deliveries
+     */
+    public void reopen(boolean isSameRun) {
+        for (ClientConsumer consumer : consumers.all()) {
+            if (consumer.failure() == null) {
+                ConsumerDeliveryTracker deliveries = consumer.deliveries();
+                if (!isSameRun) {
+                    deliveries.loseNonPersistent();
+                }
+                // A restarted broker knows nothing of a non-durable subscription's deliveries, and may have reused
+                // their message numbers.
+                open(consumer, true, isSameRun || consumer.source().survivesRestart());
+            }
+        }
+    }
+
+    /** Opens a new consumer. */
+    void open(ClientConsumer consumer) {
+        open(consumer, false, true);
+    }
+
+    private void open(ClientConsumer consumer, boolean isResumed, boolean isHolding) {
+        assert context.monitor().isHeld();
+        PendingRequests.Request request = consumer.openRequest();
+        if (request == null || request.isComplete()) {
+            request = requests.addFrameless(() -> onAnswered(consumer));
+            consumer.openWith(request);
+        }
+        unanswered.add(consumer);
+        ReclaimedDeliveries held = isHolding ? consumer.deliveries().toReclaim() : ReclaimedDeliveries.NONE;
+        ReclaimedDeliveries.Piece piece = held.first(PIECE_COUNT);
+        int priority = context.uri().option(UriOption.CONSUMER_PRIORITY);
+        context.writer()
+                .write(SessionRequestFrames.openConsumer(request.number(), context.number(), consumer, priority, isResumed, piece));
+        while (piece.countBehind() > 0) {
+            piece = piece.next(PIECE_COUNT);
+            context.writer().write(SessionRequestFrames.heldMore(consumer.number(), piece));
+        }
+    }
+
+    public boolean isAnswered() {
+        return unanswered.isEmpty();
+    }
+
+    /** Whether the response to this consumer's open request is pending. */
+    boolean isAwaiting(ClientConsumer consumer) {
+        return unanswered.contains(consumer);
+    }
+
+    /** Returns and clears the deliveries that the application has received and that went to other consumers. */
+    public List<LostDelivery> takeLostDeliveries() {
+        List<LostDelivery> refused = List.copyOf(lostDeliveries);
+        lostDeliveries.clear();
+        return refused;
+    }
+
+    /** Marks deliveries as possibly lost to other consumers. Call this before the open request is answered. */
+    void onRefused(ClientConsumer consumer, Set<Long> deliveryIds) {
+        consumer.deliveries().markLost(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
+    }
+
+    private void noteRefused(ClientConsumer consumer, long deliveryId, boolean wasAcknowledged) {
+        // The session is requeueing its unacknowledged deliveries anyway.
+        if (wasAcknowledged || !flow.isRecovering()) {
+            lostDeliveries.add(new LostDelivery(consumer, deliveryId, wasAcknowledged));
+        }
+    }
+
+    private void onAnswered(ClientConsumer consumer) {
+        ClientFailure refusal = consumer.openRequest().rejection();
+        if (refusal == null) {
+            onOpened(consumer);
+        } else {
+            onRefused(consumer, refusal);
+        }
+        unanswered.remove(consumer);
+        onAnswer.run();
+    }
+
+    private void onOpened(ClientConsumer consumer) {
+        consumer.setOpenOnLink(true);
+        if (consumer.state() == ClientConsumer.State.OPENING) {
+            consumer.moveTo(ClientConsumer.State.OPEN);
+        } else if (consumer.state() == ClientConsumer.State.CLOSED) {
+            // The consumer was reopened only to reclaim its unacknowledged deliveries.
+            long deliveredTo = consumer.keptTo();
+            requests.begin(number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
+        }
+        flow.grant(consumer);
+        consumer.arrived();
+        context.monitor().signalArrival();
+    }
+
+    private void onRefused(ClientConsumer consumer, ClientFailure refusal) {
+        // The subscription is deleted or has another owner, so all its deliveries are lost.
+        consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
+        if (consumer.state() == ClientConsumer.State.CLOSING) {
+            requests.complete(consumer.closeRequest().number(), null);
+        } else if (consumer.state() == ClientConsumer.State.OPEN) {
+            consumer.fail(refusal);
+            consumer.arrived();
+            context.monitor().signalArrival();
+            onConsumerLost.accept(refusal);
+        }
+    }
+}

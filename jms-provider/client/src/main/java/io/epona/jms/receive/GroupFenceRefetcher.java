@@ -1,0 +1,69 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.PendingRequests;
+import jakarta.jms.JMSException;
+
+/**
+ * Clears a session's {@link MessageGroupFence}: its consumers return their prefetched messages and fetch again. Guarded by the
+ * session lock.
+ */
+final class GroupFenceRefetcher {
+    private final SessionContext context;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final PendingRequests requests;
+    private final MessageGroupFence fence;
+
+    GroupFenceRefetcher(SessionContext context, SessionConsumerSet consumers, ConsumerFlowControl flow, PendingRequests requests) {
+        this.context = context;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.requests = requests;
+        this.fence = consumers.fence();
+    }
+
+    /**
+     * Starts a refetch if only the fence blocks the consumer; does not block. Credit is revoked first, or the broker
+     * would resend the returned messages among later ones that are still in transit.
+     */
+    void beginIfFenced(ClientConsumer asking) {
+        if (!fence.isUp() || fence.isDraining() || !flow.isFlowing(asking)) {
+            return;
+        }
+        fence.lower();
+        for (ClientConsumer consumer : consumers.all()) {
+            if (!consumer.isClosing()) {
+                fence.beginDrain();
+                consumer.prefetch().revoke();
+                requests.begin(number -> SessionRequestFrames.look(number, consumer.number(), true), () -> onDrained(consumer));
+            }
+        }
+    }
+
+    private void onDrained(ClientConsumer consumer) {
+        consumers.returnPrefetched(consumer);
+        fence.endDrain();
+        if (!fence.isDraining()) {
+            for (ClientConsumer each : consumers.all()) {
+                flow.grant(each);
+                each.arrived();
+            }
+            context.monitor().signalArrival();
+        }
+    }
+
+    /** Blocks until a running refetch ends or the link is lost; returns whether one was running. */
+    boolean await() throws JMSException {
+        if (!fence.isDraining()) {
+            return false;
+        }
+        context.monitor()
+                .awaitUninterruptibly(
+                        () -> !fence.isDraining()
+                                || !context.phase().isLinked()
+                                || context.monitor().isFailedOrClosed(),
+                        context.responseWait("return prefetched messages"));
+        return true;
+    }
+}

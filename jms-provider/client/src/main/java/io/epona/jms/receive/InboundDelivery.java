@@ -1,0 +1,104 @@
+package io.epona.jms.receive;
+
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.MessageDecoder;
+
+/** A message as the broker delivered it, still encoded. Mutable fields are guarded by the session lock. */
+public final class InboundDelivery {
+    /** The number of priority levels. */
+    static final int PRIORITIES = 10;
+
+    /** The offset of the priority in an encoded message. */
+    private static final int PRIORITY_AT = Protocol.HEADER_LENGTH + MessageDecoder.priorityEncodingOffset();
+
+    private final long id;
+    private final long messageNumber;
+    private final int deliveryCount;
+    private final boolean isPersistent;
+    private final int length;
+    private byte priority;
+    private boolean isInGroup;
+    private boolean isFirstInGroup;
+    private byte[] message;
+
+    public InboundDelivery(long id, long messageNumber, int deliveryCount, boolean isPersistent, byte[] message) {
+        this.id = id;
+        this.messageNumber = messageNumber;
+        this.deliveryCount = deliveryCount;
+        this.isPersistent = isPersistent;
+        this.length = message.length;
+        this.priority = message.length <= PRIORITY_AT ? 0 : message[PRIORITY_AT];
+        this.message = message;
+    }
+
+    /** Moves the message into a new delivery for another consumer. */
+    InboundDelivery renumbered(long newId) {
+        InboundDelivery delivery = new InboundDelivery(newId, messageNumber, deliveryCount, isPersistent, takeMessage());
+        delivery.setGroup(isInGroup, isFirstInGroup);
+        return delivery;
+    }
+
+    /**
+     * Sets the message group flags; call this before the delivery is shared.
+     *
+     * @param isFirst whether it is the first message of its group for this consumer
+     */
+    public void setGroup(boolean inGroup, boolean isFirst) {
+        isInGroup = inGroup;
+        isFirstInGroup = isFirst;
+    }
+
+    boolean isInGroup() {
+        return isInGroup;
+    }
+
+    /** Whether it is the first message of its group for this consumer. */
+    public boolean isFirstInGroup() {
+        return isFirstInGroup;
+    }
+
+    /** Sequential per consumer, starting at 1. */
+    public long id() {
+        return id;
+    }
+
+    long messageNumber() {
+        return messageNumber;
+    }
+
+    /** 1 at the first delivery. */
+    public int deliveryCount() {
+        return deliveryCount;
+    }
+
+    boolean isPersistent() {
+        return isPersistent;
+    }
+
+    /** The message's priority; prefetched messages with the highest are delivered first. */
+    int priority() {
+        return Math.min(priority & 0xff, PRIORITIES - 1);
+    }
+
+    /** Keeps the message in arrival order, because an older broker cannot take back overtaken deliveries. */
+    void ignorePriority() {
+        priority = 0;
+    }
+
+    /** The size of the encoded message. */
+    int length() {
+        return length;
+    }
+
+    /** Returns the encoded message, which this delivery keeps. */
+    public byte[] message() {
+        return message;
+    }
+
+    /** Transfers ownership of the encoded message to the caller; call at most once. */
+    public byte[] takeMessage() {
+        byte[] taken = message;
+        message = null;
+        return taken;
+    }
+}

@@ -1,0 +1,116 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+
+/**
+ * The prefetch credit of a consumer, which is replenished whenever half of it is used. With a prefetch of 0 or 1,
+ * credit is granted on demand, so that no message waits here while another is being processed. Guarded by the session
+ * lock.
+ */
+final class PrefetchCredit {
+    private final int messages;
+    private final int bytes;
+    private int usedMessages;
+    private long usedBytes;
+    private boolean isGranted;
+    /** Whether the consumer has received grouped messages. */
+    private boolean hasGroups;
+    /** The highest delivered id at the last {@link #reportStarved} notification. */
+    private long starvedAt;
+
+    PrefetchCredit(EponaUri uri) {
+        messages = uri.option(UriOption.PREFETCH_MESSAGES);
+        bytes = uri.option(UriOption.PREFETCH_BYTES);
+    }
+
+    /** Grants full credit, minus what is already prefetched. The credit must be zero. */
+    void grantAll(ClientConsumer consumer, ClientFrameWriter writer) {
+        boolean isIdle = consumer.deliveries().deliveredTo() == 0;
+        usedMessages = 0;
+        usedBytes = 0;
+        isGranted = true;
+        int limit = messages;
+        if (isOnDemand()) {
+            limit = isIdle ? messages : 0;
+            usedMessages = 1 - limit;
+        }
+        int grantedMessages = Math.max(0, limit - consumer.deliveries().prefetchedCount());
+        long grantedBytes = Math.max(0, bytes - consumer.deliveries().prefetchedBytes());
+        if (grantedMessages > 0 || grantedBytes > 0) {
+            writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes);
+        }
+    }
+
+    /** See {@link ConsumerDeliveryTracker#touch}. */
+    int touch() {
+        return usedMessages;
+    }
+
+    private boolean isOnDemand() {
+        return messages <= 1;
+    }
+
+    /** Whether prefetch is off, so that messages are fetched only on demand. */
+    boolean isNone() {
+        return messages == 0;
+    }
+
+    /** The credit is zero until the next {@link #grantAll}. */
+    void revoke() {
+        isGranted = false;
+        starvedAt = 0;
+    }
+
+    boolean hasGroups() {
+        return hasGroups;
+    }
+
+    void expectGroups() {
+        hasGroups = true;
+    }
+
+    /**
+     * Tells the broker that the application waits for a message while it has unacknowledged ones. The broker may be
+     * holding back their groups until they are settled, and must stop doing so.
+     */
+    void reportStarved(ClientConsumer consumer, ClientFrameWriter writer) {
+        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        if (hasGroups && isGranted && deliveries.hasUnacknowledged() && deliveries.deliveredTo() != starvedAt) {
+            starvedAt = deliveries.deliveredTo();
+            writer.consumerCredit(consumer.number(), 0, 0);
+        }
+    }
+
+    /** The broker has revoked the remaining credit, for both messages and bytes. */
+    void onEnded() {
+        usedMessages = 1;
+        usedBytes = bytes;
+    }
+
+    void use(InboundDelivery delivery) {
+        usedMessages++;
+        usedBytes += delivery.length();
+    }
+
+    /** Requests one message on demand, because the application wants one and none is prefetched. */
+    void requestOne(int consumer, ClientFrameWriter writer) {
+        if (isOnDemand() && isGranted && usedMessages > 0) {
+            grant(consumer, 1, writer);
+        }
+    }
+
+    /** Grants the used credit again once half of it is used. */
+    void replenish(int consumer, ClientFrameWriter writer) {
+        if (!isOnDemand() && isGranted && (usedMessages * 2L >= messages || usedBytes * 2 >= bytes)) {
+            grant(consumer, usedMessages, writer);
+        }
+    }
+
+    private void grant(int consumer, int count, ClientFrameWriter writer) {
+        writer.consumerCredit(consumer, count, usedBytes);
+        usedMessages = 0;
+        usedBytes = 0;
+    }
+}

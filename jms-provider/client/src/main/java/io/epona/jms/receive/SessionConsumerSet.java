@@ -1,0 +1,148 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.ChunkedQueue;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The consumers of a session, including closed ones whose deliveries are not yet settled. Guarded by the session lock.
+ */
+public final class SessionConsumerSet {
+    private final Set<ClientConsumer> list = new LinkedHashSet<>();
+    /** The consumers with unsent acknowledgements, which are usually few even among thousands. */
+    private final ChunkedQueue<ClientConsumer> marked = new ChunkedQueue<>();
+
+    private final PrefetchSlotTable waiting = new PrefetchSlotTable();
+    private final MessageGroupFence fence = new MessageGroupFence();
+    private final ClientFrameWriter writer;
+
+    public SessionConsumerSet(ClientFrameWriter writer) {
+        this.writer = writer;
+    }
+
+    /** The storage for the consumers' prefetched deliveries. */
+    PrefetchSlotTable waiting() {
+        return waiting;
+    }
+
+    public MessageGroupFence fence() {
+        return fence;
+    }
+
+    void add(ClientConsumer consumer) {
+        list.add(consumer);
+    }
+
+    void remove(ClientConsumer consumer) {
+        list.remove(consumer);
+        if (consumer.deliveries().hasUnsentAcknowledgement()) {
+            marked.remove(consumer);
+        }
+    }
+
+    boolean contains(ClientConsumer consumer) {
+        return list.contains(consumer);
+    }
+
+    /**
+     * Returns a copy in order of opening, so that the earlier of two consumers of one durable subscription is reopened
+     * first.
+     */
+    List<ClientConsumer> all() {
+        return List.copyOf(list);
+    }
+
+    boolean isEmpty() {
+        return list.isEmpty();
+    }
+
+    public boolean hasUnacknowledged() {
+        for (ClientConsumer consumer : list) {
+            if (consumer.deliveries().hasUnacknowledged()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Marks a delivery as acknowledged. */
+    void acknowledge(ClientConsumer consumer, long deliveryId) {
+        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        boolean isMarked = deliveries.hasUnsentAcknowledgement();
+        deliveries.acknowledge(deliveryId);
+        if (!isMarked && deliveries.hasUnsentAcknowledgement()) {
+            marked.add(consumer);
+        }
+    }
+
+    /** Marks everything delivered to the application as acknowledged, in no more ranges than fit one frame. */
+    public void acknowledgeDelivered() {
+        int passedOver = 0;
+        for (ClientConsumer consumer : list) {
+            if (consumer.deliveries().hasUnacknowledged()
+                    && consumer.deliveries().isReordered()) {
+                // Each prefetched delivery that was overtaken may split a range.
+                passedOver += consumer.deliveries().prefetchedCount();
+            }
+        }
+        boolean isTooMuch = passedOver + list.size() > Protocol.MAX_GROUP_COUNT;
+        for (ClientConsumer consumer : list) {
+            ConsumerDeliveryTracker deliveries = consumer.deliveries();
+            if (deliveries.hasUnacknowledged()) {
+                if (isTooMuch && deliveries.isReordered()) {
+                    returnPrefetched(consumer);
+                }
+                boolean isMarked = deliveries.hasUnsentAcknowledgement();
+                deliveries.acknowledgeDelivered();
+                if (!isMarked) {
+                    marked.add(consumer);
+                }
+            }
+        }
+    }
+
+    /** Returns a consumer's prefetched deliveries to the broker, which may give them to other consumers. */
+    void returnPrefetched(ClientConsumer consumer) {
+        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        DeliveryIdRanges ranges = deliveries.prefetchedRanges();
+        if (!ranges.isEmpty()) {
+            writer.write(SessionRequestFrames.giveBack(consumer.number(), ranges));
+            deliveries.firstPrefetched(deliveries.prefetchedCount()).forEach(consumer.prefetch()::use);
+            deliveries.dropPrefetched();
+        }
+    }
+
+    /**
+     * Returns the prefetched deliveries of consumers that have delivered out of id order, because the broker is told
+     * next only the highest id that the application has received.
+     */
+    void returnOvertaken() {
+        for (ClientConsumer consumer : list) {
+            if (consumer.deliveries().isReordered()) {
+                returnPrefetched(consumer);
+            }
+        }
+    }
+
+    /** Returns the unsent acknowledgement ranges and marks them as sent. */
+    public List<AckRange> sendAcknowledgements() {
+        List<AckRange> ranges = new ArrayList<>(marked.size());
+        for (ClientConsumer consumer = marked.poll(); consumer != null; consumer = marked.poll()) {
+            consumer.deliveries().sendAcknowledgements(consumer, ranges);
+        }
+        return ranges;
+    }
+
+    /** For each consumer, the range up to the highest id delivered to the application. */
+    List<AckRange> deliveredRanges() {
+        List<AckRange> ranges = new ArrayList<>(list.size());
+        for (ClientConsumer consumer : list) {
+            ranges.add(new AckRange(consumer, 1, consumer.deliveries().deliveredTo()));
+        }
+        return ranges;
+    }
+}

@@ -1,0 +1,101 @@
+package io.epona.jms.send;
+
+import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.receive.LostDelivery;
+import io.epona.jms.session.ClientFailure;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import java.util.List;
+
+/**
+ * The state of a session's local transaction: whether it is rollback-only, and the outcome of the last commit. Guarded
+ * by the session lock.
+ */
+public final class LocalTransactionState {
+    private final SendWindow sends;
+    private final SessionConsumerSet consumers;
+    private ClientFailure rollbackCause;
+
+    /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
+    private long unsettledCommit;
+
+    public LocalTransactionState(SendWindow sends, SessionConsumerSet consumers) {
+        this.sends = sends;
+        this.consumers = consumers;
+    }
+
+    public boolean isEmpty() {
+        return rollbackCause == null && sends.log().transactionCount() == 0 && !consumers.hasUnacknowledged();
+    }
+
+    /** Why the current transaction is rollback-only; null if it is not. */
+    public ClientFailure rollbackCause() {
+        return rollbackCause;
+    }
+
+    public void commit() {
+        unsettledCommit = sends.commit(consumers);
+    }
+
+    /**
+     * Waits for the outcome of the last commit. After an interrupt or a timeout, the next call continues the wait.
+     *
+     * @return null if there was no commit or it succeeded, else why it failed
+     */
+    public ClientFailure awaitSettled() throws JMSException {
+        if (unsettledCommit == 0) {
+            return null;
+        }
+        ClientFailure rejection = sends.awaitOutcome(unsettledCommit, "commit");
+        unsettledCommit = 0;
+        return rejection;
+    }
+
+    /** The exception for a commit that was rolled back. */
+    public static JMSException rolledBack(ClientFailure reason) {
+        return JmsErrors.of(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
+    }
+
+    /** The exception for an acknowledgement that came too late. */
+    public static JMSException lostToOtherConsumer() {
+        return JmsErrors.of(
+                ErrorCode.TAKEN_BY_OTHERS, "not acknowledged: a message has gone to another consumer or was deleted");
+    }
+
+    /** Called after a reconnect, when the broker has dropped its part of the current transaction. */
+    public void onResumed() {
+        if (!sends.log().isTransactionKept()) {
+            rollbackCause = UnsettledSendLog.LOST;
+        }
+    }
+
+    /**
+     * Handles deliveries that the application has received and that may have gone to other consumers. One that was
+     * acknowledged outside a commit is ignored, since there is no caller to report it to.
+     */
+    public void onRefused(List<LostDelivery> refused) {
+        List<UnsettledEntry.Commit> commits = sends.log().commits();
+        for (LostDelivery delivery : refused) {
+            if (delivery.wasAcknowledged()) {
+                commits.removeIf(commit -> voidIfItAcknowledges(commit, delivery));
+            } else {
+                rollbackCause = UnsettledSendLog.TAKEN_BY_OTHERS;
+            }
+        }
+    }
+
+    private boolean voidIfItAcknowledges(UnsettledEntry.Commit commit, LostDelivery delivery) {
+        boolean isConcerned = commit.ranges().stream().anyMatch(delivery::isIn);
+        if (isConcerned) {
+            sends.log().voidCommit(commit);
+        }
+        return isConcerned;
+    }
+
+    /** Discards the uncommitted sends and the rollback-only state. */
+    public void reset() {
+        rollbackCause = null;
+        sends.log().dropTransaction();
+    }
+}

@@ -1,0 +1,63 @@
+package io.epona.jms.send;
+
+import io.epona.jms.session.EncodedMessageSlice;
+import java.util.ArrayDeque;
+
+/**
+ * An arena for copies of messages that may have to be resent. Copies are allocated and released in roughly the same
+ * order, so a few arrays are reused indefinitely. Guarded by the session lock.
+ */
+public final class ResendBufferArena {
+    private static final int CHUNK_LENGTH = 64 * 1024;
+    /** Spare arrays beyond this number are left to the garbage collector after a burst. */
+    private static final int SPARE_LIMIT = 16;
+
+    /** An array and its allocation state. */
+    static final class Chunk {
+        private final byte[] bytes;
+        private int end;
+        private int pieceCount;
+
+        private Chunk(int length) {
+            bytes = new byte[length];
+        }
+    }
+
+    /** A copy of a message, valid until it is released. */
+    public record MessageCopy(Chunk chunk, int offset, int length) {
+        public EncodedMessageSlice bytes() {
+            return new EncodedMessageSlice(chunk.bytes, offset, length);
+        }
+    }
+
+    private final ArrayDeque<Chunk> spare = new ArrayDeque<>();
+    private Chunk current = new Chunk(CHUNK_LENGTH);
+
+    public MessageCopy copyOf(EncodedMessageSlice source) {
+        int length = source.length();
+        Chunk chunk = length > CHUNK_LENGTH ? new Chunk(length) : withRoomFor(length);
+        int offset = chunk.end;
+        System.arraycopy(source.array(), source.offset(), chunk.bytes, offset, length);
+        chunk.end += length;
+        chunk.pieceCount++;
+        return new MessageCopy(chunk, offset, length);
+    }
+
+    private Chunk withRoomFor(int length) {
+        if (CHUNK_LENGTH - current.end < length) {
+            Chunk next = spare.poll();
+            current = next == null ? new Chunk(CHUNK_LENGTH) : next;
+        }
+        return current;
+    }
+
+    public void release(MessageCopy piece) {
+        Chunk chunk = piece.chunk;
+        if (--chunk.pieceCount == 0) {
+            chunk.end = 0;
+            if (chunk != current && chunk.bytes.length == CHUNK_LENGTH && spare.size() < SPARE_LIMIT) {
+                spare.add(chunk);
+            }
+        }
+    }
+}

@@ -1,4 +1,0 @@
-package io.epona.jms.session;
-
-/** An encoded message in a slice of an array; valid only during the call that it is passed to. */
-public record Bytes(byte[] array, int offset, int length) {}

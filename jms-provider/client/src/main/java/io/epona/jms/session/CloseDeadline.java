@@ -1,0 +1,69 @@
+package io.epona.jms.session;
+
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The deadline that a close shares with everything it closes: the request timeout, shortened to the connect timeout
+ * while the broker is disconnected or unresponsive. It starts at construction. Immutable.
+ */
+public final class CloseDeadline {
+    private final long startNs = System.nanoTime();
+    private final long timeoutNs;
+    private final long outageNs;
+    private final LongSupplier unresponsiveNs;
+
+    private CloseDeadline(long timeoutNs, long outageNs, LongSupplier unresponsiveNs) {
+        this.timeoutNs = timeoutNs;
+        this.outageNs = outageNs;
+        this.unresponsiveNs = unresponsiveNs;
+    }
+
+    /** A fixed timeout, regardless of the connection's state. */
+    static CloseDeadline ofMs(long timeoutMs) {
+        return new CloseDeadline(TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE, () -> 0);
+    }
+
+    /**
+     * @param unresponsiveNs how long the broker has been silent although a response is due; called only while one is
+     */
+    public static CloseDeadline of(EponaUri uri, LongSupplier unresponsiveNs) {
+        int timeoutMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
+        return new CloseDeadline(
+                timeoutMs == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeoutMs),
+                TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS)),
+                unresponsiveNs);
+    }
+
+    /** Whether the whole request timeout has passed, and not only the shorter limit for an outage. */
+    public boolean hasRequestTimedOut() {
+        return System.nanoTime() - startNs >= timeoutNs;
+    }
+
+    public long elapsedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    }
+
+    /**
+     * Returns the remaining time, not positive once it has passed.
+     *
+     * @param isLinked whether there is a link now
+     * @param sinceNs when that last changed
+     */
+    long remainingNs(boolean isLinked, long sinceNs) {
+        long nowNs = System.nanoTime();
+        long remainingNs = timeoutNs - (nowNs - startNs);
+        return isLinked ? remainingNs : Math.min(remainingNs, outageNs - (nowNs - sinceNs));
+    }
+
+    /**
+     * As {@link #remainingNs}, for a response that a working broker gives promptly. A frozen broker keeps its socket open, so
+     * the link is lost only after three heartbeats. Not for sends, which a full destination may delay.
+     */
+    long remainingForResponseNs(boolean isLinked, long sinceNs) {
+        long remainingNs = remainingNs(isLinked, sinceNs);
+        return isLinked ? Math.min(remainingNs, outageNs - unresponsiveNs.getAsLong()) : remainingNs;
+    }
+}

@@ -1,0 +1,59 @@
+package io.epona.jms.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.protocol.EponaUri.Host;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BrokerAddressRotationTest {
+    private final BrokerAddressRotation targets = new BrokerAddressRotation(List.of(new Host("nodes", 1)));
+
+    private static List<InetSocketAddress> addresses(String... literals) {
+        return Arrays.stream(literals)
+                .map(literal -> new InetSocketAddress(literal, 1))
+                .toList();
+    }
+
+    private void startRound(String... resolved) {
+        targets.startRound();
+        targets.nextHost();
+        targets.onResolved(addresses(resolved));
+    }
+
+    private List<InetSocketAddress> rest() {
+        List<InetSocketAddress> tried = new ArrayList<>();
+        while (!targets.isRoundOver()) {
+            tried.add(targets.nextAddress());
+        }
+        return tried;
+    }
+
+    @Test
+    void shouldTryTheLostAddressLastWhateverOrderTheNameHasNow() {
+        startRound("127.0.0.1", "127.0.0.2", "127.0.0.3");
+        targets.nextAddress();
+        assertEquals("nodes/127.0.0.1:1", targets.describe());
+
+        startRound("127.0.0.3", "127.0.0.1", "127.0.0.2");
+
+        assertEquals(addresses("127.0.0.2", "127.0.0.3", "127.0.0.1"), rest());
+        assertTrue(targets.areSeveral());
+    }
+
+    @Test
+    void shouldTreatADualStackNameAsOneNode() {
+        startRound("127.0.0.1", "::1");
+        targets.nextAddress();
+
+        startRound("127.0.0.1", "::1");
+
+        assertEquals(addresses("127.0.0.1", "::1"), rest());
+        assertFalse(targets.areSeveral());
+    }
+}

@@ -1,0 +1,123 @@
+package io.epona.demo;
+
+import io.epona.jms.EponaConnectionFactory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The failover demo: four producers and four consumers use four queues over TCP, while their broker, or the leader of a
+ * cluster, is killed with SIGKILL and restarted. The clients reconnect by themselves. A ledger then reports lost,
+ * duplicated and reordered messages.
+ *
+ * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently, stops the broker and removes its
+ * directory.
+ */
+public final class FailoverDemo implements Closeable {
+    static final int PRODUCERS = 4;
+    static final int BATCH = 20;
+    static final List<String> QUEUES = List.of("queue://demo.1", "queue://demo.2", "queue://demo.3", "queue://demo.4");
+
+    private static final long RESUME_LIMIT_MS = 60_000;
+    private static final long TICK_MS = 1_000;
+
+    private final DemoSettings settings;
+    private final DemoReport report;
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final OutageTimer outage = new OutageTimer();
+    private final SendLatencies latencies = new SendLatencies(outage);
+    private final Path directory;
+    private final KillableBroker victim;
+
+    /** @throws IOException if there is no room for a temporary directory */
+    public FailoverDemo(DemoSettings settings, PrintWriter out) throws IOException {
+        this.settings = settings;
+        directory = Files.createTempDirectory("epona-demo-");
+        report = new DemoReport(out, ledger);
+        victim = settings.isCluster()
+                ? new LocalBrokerCluster(settings.mainClass(), directory, List.of(), List.of())
+                : new SingleBroker(
+                        new BrokerProcess.Launch(settings.mainClass(), directory, FreePortFinder.find(), List.of()));
+    }
+
+    /**
+     * Runs the demo and prints its progress.
+     *
+     * @return whether every confirmed message arrived once and in order, and no worker failed
+     * @throws IOException if no broker becomes ready
+     */
+    public boolean run() throws IOException, InterruptedException {
+        victim.start();
+        report.begin(settings, victim.describe(), directory);
+        WorkerGroup crew = startCrew(victim.uri());
+        crew.awaitBegun();
+        long partMs = settings.duration().toMillis() / (victim.killCount() + 1);
+        work(crew, partMs);
+        for (int i = 0; i < victim.killCount(); i++) {
+            outage.brokerKilled(System.nanoTime());
+            report.event(victim.kill());
+            outage.brokerRestarted(System.nanoTime());
+            report.event(victim.restart());
+            ConditionPoller.expect("sendsResume", () -> outage.isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
+            work(crew, partMs);
+        }
+        report.event("producers stop, consumers take what is left");
+        crew.stopProducers();
+        report.sendingEnded();
+        crew.drain();
+        crew.stopConsumers();
+        return report(crew);
+    }
+
+    @Override
+    public void close() throws IOException {
+        victim.close();
+        if (settings.isKept()) {
+            report.event("data kept in " + directory);
+        } else {
+            DirectoryTrees.delete(directory);
+        }
+    }
+
+    private boolean report(WorkerGroup crew) {
+        List<String> failures = new ArrayList<>(crew.failures());
+        if (!outage.isOver()) {
+            failures.add("clients did not resume: waitedMs=" + RESUME_LIMIT_MS);
+        }
+        LedgerFindings findings = ledger.check();
+        report.end(findings, latencies, outage, failures);
+        return findings.isClean() && failures.isEmpty();
+    }
+
+    private WorkerGroup startCrew(String uri) {
+        long intervalNs = settings.ratePerSecond() == 0 ? 0 : PRODUCERS * 1_000_000_000L / settings.ratePerSecond();
+        LoadContext load = new LoadContext(
+                new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
+        WorkerGroup crew = new WorkerGroup(ledger);
+        for (int i = 0; i < QUEUES.size(); i++) {
+            String queue = QUEUES.get(i);
+            String name = "consumer-" + (i + 1);
+            crew.startConsumer(name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
+        }
+        for (int i = 0; i < PRODUCERS; i++) {
+            String name = "producer-" + (i + 1);
+            List<SentStream> streams = load.streams(name, QUEUES);
+            crew.startProducer(
+                    name, i % 2 == 0 ? new BlockingProducer(load, streams) : new TransactedProducer(load, streams));
+        }
+        return crew;
+    }
+
+    private void work(WorkerGroup crew, long durationMs) throws InterruptedException {
+        long endNs = System.nanoTime() + durationMs * 1_000_000;
+        long remainingMs = durationMs;
+        while (remainingMs > 0 && !ConditionPoller.await(crew::hasFailed, Math.min(TICK_MS, remainingMs))) {
+            report.progress();
+            remainingMs = (endNs - System.nanoTime()) / 1_000_000;
+        }
+    }
+}

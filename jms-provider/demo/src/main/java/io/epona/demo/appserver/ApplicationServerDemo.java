@@ -1,0 +1,70 @@
+package io.epona.demo.appserver;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Locale;
+
+/**
+ * The application server demo: the {@link OrderProcessingScenario}'s server is killed under load and restarted.
+ *
+ * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently.
+ */
+public final class ApplicationServerDemo implements Closeable {
+    private final ApplicationServerDemoSettings settings;
+    private final PrintWriter out;
+    private final OrderProcessingScenario shop;
+    private final long startNs = System.nanoTime();
+
+    /** @throws IOException if there is no room for a temporary directory, or no free port */
+    public ApplicationServerDemo(ApplicationServerDemoSettings settings, PrintWriter out) throws IOException {
+        this.settings = settings;
+        this.out = out;
+        shop = new OrderProcessingScenario(settings);
+    }
+
+    private void event(String text, Object... values) {
+        out.printf(
+                Locale.ROOT,
+                "%6.1f s  %s%n",
+                (System.nanoTime() - startNs) / 1e9,
+                String.format(Locale.ROOT, text, values));
+        out.flush();
+    }
+
+    /**
+     * Runs the showcase and prints what happens.
+     *
+     * @return whether there is one row and one answer for each order, and nothing in doubt
+     * @throws IOException if broker or server cannot be started
+     */
+    public boolean run() throws IOException, InterruptedException {
+        shop.startBroker();
+        event("broker ready at %s", shop.uri());
+        shop.prepare();
+        event("server configured by %s", settings.configuration().getFileName());
+        shop.send();
+        event("%,d orders sent", settings.orders());
+        shop.startServer();
+        event("server started, with adapter and application");
+        shop.receive(settings.orders() / 3);
+        shop.killServer();
+        event("server killed with SIGKILL: answers=%,d branches in doubt=%d", shop.answered(), shop.inDoubt());
+        shop.startServer();
+        event("server started again");
+        shop.finish();
+        event("%,d orders answered, branches in doubt=%d", shop.answered(), shop.inDoubt());
+        return shop.report(out);
+    }
+
+    /** How many warnings and errors the server has written into its log. */
+    public long warningCount() throws IOException {
+        return shop.warningCount();
+    }
+
+    /** Ends server and broker and removes their directory. */
+    @Override
+    public void close() throws IOException {
+        shop.close();
+    }
+}

@@ -1,0 +1,56 @@
+package io.epona.distribution;
+
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.DestinationKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Generates the commented default configuration file from the rows of the manual's tables. */
+final class DefaultConfigWriter {
+    private static final int WIDTH = 100;
+
+    private static final String HEAD = """
+            # Broker configuration, for epona run --config FILE. Commented-out settings show their defaults.
+            # An unknown key or an invalid value fails startup.
+            # See configuration.md in the manual.
+            """;
+
+    private static final String DESTINATIONS = """
+
+            # Per-destination settings: destinations.PATTERN.KEY. The pattern # below matches every queue and topic.
+            # In a pattern, * matches one word and # zero or more. The first matching pattern applies.
+            """;
+
+    private DefaultConfigWriter() {}
+
+    /**
+     * Writes the file.
+     *
+     * @param arguments the path of the file, whose directory is created if missing
+     */
+    public static void main(String[] arguments) throws IOException {
+        StringBuilder text = new StringBuilder(HEAD);
+        for (ConfigKey key : ConfigKey.values()) {
+            append(text, "", key.row());
+        }
+        text.append(DESTINATIONS);
+        for (DestinationKey key : DestinationKey.values()) {
+            append(text, "destinations.#.", key.row());
+        }
+        Path file = Path.of(arguments[0]);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+    }
+
+    /** Converts a row, {@code | key | default | allowed | unit | meaning |}, to a comment and a setting. */
+    private static void append(StringBuilder text, String prefix, String row) {
+        String[] cells = row.replaceAll("^\\| | \\|$|`", "").split(" \\| ");
+        String defaultText = cells[1].equals("none") ? "" : cells[1];
+        String meaning = cells[4].replaceAll("\\[([^]]*)]\\(([^)#]*)[^)]*\\)", "$1 ($2)");
+        String allowed = (cells[2] + " " + cells[3]).strip();
+        String comment = (meaning + " (" + allowed + ")").replaceAll("(.{1," + WIDTH + "})( |$)", "# $1\n");
+        text.append('\n').append(comment).append('#').append(prefix).append(cells[0]);
+        text.append('=').append(defaultText).append('\n');
+    }
+}

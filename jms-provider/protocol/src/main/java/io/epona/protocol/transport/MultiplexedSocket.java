@@ -1,0 +1,457 @@
+package io.epona.protocol.transport;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.tls.CertificateNames;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
+import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.epona.shaded.io.netty.handler.ssl.SslHandler;
+import io.epona.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Splits a socket's bytes into frames and dispatches them to its links; the last handler of the channel's pipeline. A
+ * socket starts with link 0. The client may open more with ascending numbers; a {@linkplain SocketWriter mark} then
+ * selects the link of the following frames.
+ */
+final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements PartialFrame.Source {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MultiplexedSocket.class);
+
+    /**
+     * The number of frames previewed at once; with more, their prefetched state would evict each other from the cache.
+     */
+    private static final int AHEAD_LIMIT = 32;
+
+    /** Null once a client has its first link, whose owner may be closed long before the socket is. */
+    private Function<FrameLink, FrameListener> listeners;
+
+    /** Whether this side initiated the connection. That side opens links, and closes a socket that has none left. */
+    private final boolean isClient;
+
+    private final NioBuffer view = new NioBuffer();
+    private final Int2ObjectHashMap<TcpLink> links = new Int2ObjectHashMap<>();
+    private final List<TcpLink> touched = new ArrayList<>();
+    private int lastNumber;
+    /** The link of the incoming frames; null while they belong to a closed one. */
+    private TcpLink incoming;
+
+    private int pausedCount;
+    private volatile long lastReadNs = System.nanoTime();
+    private boolean isShareable;
+    private boolean isClosedToOthers;
+    private boolean isEnding;
+
+    private final PartialFrame partial;
+
+    /** Both null on a socket without budgets, such as a client's. */
+    private final TransportBudgets budgets;
+
+    private SocketBacklog backlog;
+
+    /** Null before the socket is connected, and after a TCP self-connect. */
+    private SocketWriter writer;
+
+    /** Null on a socket without TLS. */
+    private SslHandler tls;
+
+    private volatile Channel channel;
+
+    MultiplexedSocket(boolean isClient, Function<FrameLink, FrameListener> listeners, TransportBudgets budgets) {
+        this.isClient = isClient;
+        this.listeners = listeners;
+        this.budgets = budgets;
+        this.partial = new PartialFrame(this, budgets == null ? null : budgets.inbound());
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) throws Exception {
+        channel = context.channel();
+        if (channel.localAddress().equals(channel.remoteAddress())) {
+            // TCP self-connect: possible on one machine when nobody listens on a port in the ephemeral range.
+            context.close();
+            return;
+        }
+        writer = new SocketWriter(channel);
+        incoming = add(0, listeners);
+        if (isClient) {
+            listeners = null;
+        }
+        if (budgets != null) {
+            backlog = new SocketBacklog(this, channel);
+            budgets.outbound().add(backlog);
+            budgets.sockets().onAccepted(this);
+        }
+        super.channelActive(context);
+    }
+
+    private TcpLink add(int number, Function<FrameLink, FrameListener> ofLink) {
+        TcpLink link = new TcpLink(this, number, ofLink);
+        if (link.isOpen() || isEnding) {
+            links.put(number, link);
+        }
+        return link;
+    }
+
+    /** The handshake is complete, so further links may be opened. */
+    void allowSharing() {
+        isShareable = true;
+        if (budgets != null) {
+            budgets.sockets().onEstablished(this);
+        }
+    }
+
+    /** See {@link FrameLink#isWithinSocketBudget}. */
+    boolean isWithinBudget(boolean isAdministrator) {
+        return budgets == null || budgets.sockets().admits(this, isAdministrator);
+    }
+
+    /** See {@link FrameLink#stopSharing}. */
+    void stopSharing() {
+        isClosedToOthers = true;
+    }
+
+    /** See {@link FrameLink#openOnSameSocket}. */
+    boolean open(int limit, Function<FrameLink, FrameListener> ofLink) {
+        boolean hasRoom =
+                isClient && isShareable && !isClosedToOthers && links.size() < Math.min(limit, Protocol.MAX_LINKS);
+        if (!hasRoom || isEnding || !channel.isActive()) {
+            return false;
+        }
+        writer.share();
+        lastNumber++;
+        // The peer treats a link number below the highest as stale, so announce this one before the next.
+        writer.write(lastNumber, SocketWriter.noFrames(channel.alloc()));
+        add(lastNumber, ofLink);
+        return true;
+    }
+
+    /**
+     * Replaces Netty's decoder, which would leave a thread-local on a thread that may be the application's, keep
+     * reading while reads are paused, and copy everything that follows a partial frame.
+     */
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf in = (ByteBuf) message;
+        try {
+            while (!partial.isEmpty() && in.isReadable()) {
+                ByteBuf part = partial.append(in);
+                dispatchFrames(part);
+                if (isOver() || !part.isReadable()) {
+                    partial.clear();
+                }
+            }
+            dispatchFrames(in);
+            if (!isOver() && in.isReadable()) {
+                partial.begin(context.alloc(), in);
+            }
+            partial.chargeBudget();
+        } finally {
+            in.release();
+        }
+    }
+
+    private boolean isOver() {
+        return isEnding || !channel.isOpen();
+    }
+
+    private void dispatchFrames(ByteBuf in) {
+        int seenTo = in.readerIndex();
+        while (!isOver() && in.readableBytes() >= Protocol.LENGTH_PREFIX) {
+            int start = in.readerIndex();
+            int length = in.getIntLE(start);
+            int allowed = incoming == null ? Protocol.MAX_FRAME_LENGTH : incoming.maxFrameLength();
+            boolean isMark = length == SocketWriter.MARK_LENGTH && isShareable;
+            if (!isMark && (length < Protocol.HEADER_LENGTH || length > allowed)) {
+                reject(length, allowed);
+            } else if (in.readableBytes() - Protocol.LENGTH_PREFIX < length) {
+                return;
+            } else {
+                int body = start + Protocol.LENGTH_PREFIX;
+                if (isMark) {
+                    onMark(in.getIntLE(body));
+                } else {
+                    if (start >= seenTo && in.writerIndex() > body + length) {
+                        seenTo = lookAhead(in, start);
+                    }
+                    onFrame(in, body, length);
+                }
+                in.readerIndex(body + length);
+            }
+        }
+    }
+
+    /** @return the index up to which frames have been previewed */
+    private int lookAhead(ByteBuf in, int start) {
+        CachePrefetcher prefetcher = incoming == null || !incoming.isOpen() ? null : incoming.cachePrefetcher();
+        if (prefetcher == null) {
+            return in.writerIndex();
+        }
+        int available = in.writerIndex() - start;
+        ByteBuffer memory = in.internalNioBuffer(start, available);
+        view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), available);
+        int at = 0;
+        for (int i = 0; i < AHEAD_LIMIT && available - at >= Protocol.LENGTH_PREFIX; i++) {
+            int length = view.getInt(at);
+            int body = at + Protocol.LENGTH_PREFIX;
+            if (length < Protocol.HEADER_LENGTH || length > available - body) {
+                // A mark, a partial frame, or malformed input.
+                break;
+            }
+            prefetcher.preview(view, body, length);
+            at = body + length;
+        }
+        prefetcher.fetch();
+        return start + at;
+    }
+
+    private void onFrame(ByteBuf in, int offset, int length) {
+        // The frame may make its receiver end the link.
+        TcpLink link = incoming;
+        if (link != null && link.isOpen()) {
+            ByteBuffer memory = in.internalNioBuffer(offset, length);
+            view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), length);
+            if (link.onFrame(view, length)) {
+                touched.add(link);
+            }
+        }
+    }
+
+    private void onMark(int mark) {
+        int number = mark & ~SocketWriter.ENDS;
+        TcpLink link = links.get(number);
+        if ((mark & SocketWriter.ENDS) != 0) {
+            onEnded(link);
+        } else if (link == null && number > lastNumber) {
+            accept(number);
+        } else {
+            incoming = link;
+        }
+    }
+
+    private void onEnded(TcpLink link) {
+        if (link != null) {
+            link.end();
+            remove(link);
+            link.onClosed();
+        }
+    }
+
+    private void remove(TcpLink link) {
+        links.remove(link.number());
+        if (incoming == link) {
+            incoming = null;
+        }
+        if (links.isEmpty()) {
+            // The client opens links, so it knows that there will be no more.
+            long idleTimeoutMs = isClient ? 0 : Protocol.HANDSHAKE_TIMEOUT_MS;
+            channel.eventLoop().schedule(this::endIfUnused, idleTimeoutMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void endIfUnused() {
+        if (links.isEmpty()) {
+            drop();
+        }
+    }
+
+    private void accept(int number) {
+        if (isClient || links.size() >= Protocol.MAX_LINKS) {
+            incoming = null;
+            drop();
+        } else {
+            writer.share();
+            lastNumber = number;
+            incoming = add(number, listeners);
+        }
+    }
+
+    private void reject(int length, int allowed) {
+        boolean isHandshake = allowed <= Protocol.MAX_HANDSHAKE_FRAME_LENGTH;
+        if (isHandshake && TlsRecords.isClientHello(length)) {
+            reject(ErrorCode.NOT_EPONA, "this port speaks no TLS: connect with epona://");
+        } else {
+            ErrorCode code = length > allowed && !isHandshake ? ErrorCode.FRAME_TOO_LONG : ErrorCode.MALFORMED_FRAME;
+            String range = Protocol.HEADER_LENGTH + ".." + allowed;
+            reject(code, "frame length out of range: length=" + length + " allowed=" + range);
+        }
+    }
+
+    /** Closes the whole socket after a framing error: the start of the next frame is unknown for all links. */
+    void reject(ErrorCode code, String reason) {
+        if (incoming != null) {
+            incoming.onMalformed(code, reason);
+        }
+        end();
+    }
+
+    private void end() {
+        isEnding = true;
+        if (tls != null && !tls.handshakeFuture().isDone()) {
+            // A flush would wait for a handshake that may never complete.
+            channel.close();
+        } else {
+            writer.closeAfterAll();
+        }
+    }
+
+    /** Notes that the socket is encrypted from now on. */
+    void secure(SslHandler handler) {
+        tls = handler;
+    }
+
+    /** See {@link FrameLink#peerNames}. */
+    List<String> peerNames() {
+        try {
+            return tls == null
+                    ? List.of()
+                    : CertificateNames.of(
+                            (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException e) {
+            // The peer presented no certificate.
+            return List.of();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+            failTls(handshake.cause());
+        }
+        super.userEventTriggered(context, event);
+    }
+
+    private void failTls(Throwable cause) {
+        if (!isEnding) {
+            reject(ErrorCode.TLS_FAILED, TlsRecords.failure(cause));
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        super.channelReadComplete(context);
+        lastReadNs = System.nanoTime();
+        if (!touched.isEmpty()) {
+            writer.onRead(touched.size());
+        }
+        for (int i = 0; i < touched.size(); i++) {
+            touched.get(i).onFramesEnd();
+        }
+        touched.clear();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        List.copyOf(links.values()).forEach(TcpLink::onWritabilityChanged);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+        super.channelInactive(context);
+        partial.clear();
+        if (backlog != null) {
+            budgets.outbound().remove(backlog);
+            budgets.sockets().onClosed(this);
+        }
+        isEnding = true;
+        List<TcpLink> last = List.copyOf(links.values());
+        links.clear();
+        last.forEach(TcpLink::onClosed);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (tls != null && (cause instanceof SSLException || cause.getCause() instanceof SSLException)) {
+            failTls(cause);
+        } else if (!(cause instanceof IOException)) {
+            LOGGER.error(
+                    "socket closed after an exception in its listener: peer={}",
+                    context.channel().remoteAddress(),
+                    cause);
+        }
+        // A reset or a broken pipe: the listeners learn of it as the end of their links.
+        context.close();
+    }
+
+    void write(TcpLink link, ByteBuf frames) {
+        writer.write(link.number(), frames);
+    }
+
+    boolean tryWriteDirectly(TcpLink link, ByteBuf frames) {
+        return writer.tryWriteDirectly(link.number(), frames);
+    }
+
+    boolean isWritable() {
+        return channel.isWritable();
+    }
+
+    /** The socket is read only while no link has paused it. */
+    @Override
+    public void onReadingChanged(boolean isReading) {
+        pausedCount += isReading ? -1 : 1;
+        channel.config().setAutoRead(pausedCount == 0);
+    }
+
+    void close(TcpLink link) {
+        if (channel.eventLoop().inEventLoop()) {
+            closeNow(link);
+        } else {
+            channel.eventLoop().execute(() -> closeNow(link));
+        }
+    }
+
+    private void closeNow(TcpLink link) {
+        if (!link.isOpen()) {
+            return;
+        }
+        link.end();
+        boolean isLast = links.isEmpty() || links.size() == 1 && links.containsKey(link.number());
+        if (isLast && (isClient || lastNumber == 0)) {
+            end();
+        } else {
+            remove(link);
+            writer.markEnd(link.number()).addListener(written -> link.onClosed());
+        }
+    }
+
+    /** See {@link FrameLink#closeSocket}. */
+    void closeAll() {
+        if (!isEnding) {
+            end();
+        }
+    }
+
+    void drop() {
+        channel.close();
+    }
+
+    /** Closes the socket to free its memory. The client reconnects and resumes. */
+    @Override
+    public void evict(String reason) {
+        LOGGER.warn("socket closed: peer={} reason={}", remoteAddress(), reason);
+        drop();
+    }
+
+    /** A peer that is under backpressure does not count as silent. */
+    long lastReadNs() {
+        return partial.isWaiting() ? System.nanoTime() : lastReadNs;
+    }
+
+    String remoteAddress() {
+        return String.valueOf(channel.remoteAddress());
+    }
+}

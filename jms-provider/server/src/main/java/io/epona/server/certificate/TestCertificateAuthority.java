@@ -1,0 +1,140 @@
+package io.epona.server.certificate;
+
+import io.epona.journal.disk.DurableFileOperations;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A certificate authority for testing, stored in a directory: {@code authority.p12} holds the signing key, and {@code
+ * authority.pem} the CA certificate. Each issued PEM file contains the certificate, the CA certificate and the private
+ * key. Files that contain keys are readable only by their owner.
+ */
+final class TestCertificateAuthority {
+    /** The CA's key alias and base file name. */
+    static final String NAME = "authority";
+
+    private static final String ISSUED = "issued";
+    private static final String OWNER_ONLY = "rw-------";
+    private static final String READABLE = "rw-r--r--";
+    private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final int AUTHORITY_DAYS = 3_650;
+
+    private final Path directory;
+    private final Path store;
+
+    private TestCertificateAuthority(Path directory) {
+        this.directory = directory;
+        store = directory.resolve(NAME + ".p12");
+    }
+
+    /** Opens the CA in a directory, creating both if missing. */
+    static TestCertificateAuthority in(Path directory) throws IOException, InterruptedException, GeneralSecurityException {
+        TestCertificateAuthority authority = new TestCertificateAuthority(Files.createDirectories(directory));
+        if (!Files.exists(authority.store)) {
+            authority.withTemporaryStore(draft -> {
+                String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
+                Keytool.generateKeyPair(draft, NAME, "CN=Epona test authority", AUTHORITY_DAYS, options);
+                return install(draft, authority.store, OWNER_ONLY);
+            });
+        }
+        byte[] certificate = open(authority.store).getCertificate(NAME).getEncoded();
+        authority.write(NAME, pem("CERTIFICATE", certificate), READABLE);
+        return authority;
+    }
+
+    /** Returns the file of the CA certificate. */
+    Path certificate() {
+        return directory.resolve(NAME + ".pem");
+    }
+
+    /**
+     * Issues a certificate for one or more host names or addresses. It also allows client authentication, which cluster
+     * nodes need.
+     */
+    Path issueToHost(String file, Collection<String> names, int days)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        String alternatives = names.stream()
+                .map(name -> (name.matches("[\\d.]+|.*:.*") ? "ip:" : "dns:") + name)
+                .collect(Collectors.joining(","));
+        String subject = "CN=" + names.iterator().next();
+        return issue(file, subject, days, "-ext", "san=" + alternatives, "-ext", "eku=serverAuth,clientAuth");
+    }
+
+    /** Issues a client certificate. */
+    Path issueToUser(String name, int days) throws IOException, InterruptedException, GeneralSecurityException {
+        return issue(name, "CN=" + name, days, "-ext", "eku=clientAuth");
+    }
+
+    /** @param options additional keytool options, such as extensions */
+    Path issue(String file, String subject, int days, String... options)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        List<String> signed = new ArrayList<>(List.of("-signer", NAME));
+        signed.addAll(List.of(options));
+        return withTemporaryStore(draft -> {
+            Files.copy(store, draft);
+            Keytool.generateKeyPair(draft, ISSUED, subject, days, signed.toArray(new String[0]));
+            KeyStore keys = open(draft);
+            StringBuilder text = new StringBuilder();
+            for (Certificate each : keys.getCertificateChain(ISSUED)) {
+                text.append(pem("CERTIFICATE", each.getEncoded()));
+            }
+            byte[] key = keys.getKey(ISSUED, Keytool.PASSWORD.toCharArray()).getEncoded();
+            return write(file, text + pem("PRIVATE KEY", key), OWNER_ONLY);
+        });
+    }
+
+    private interface KeyStoreOperation {
+        Path on(Path draft) throws IOException, InterruptedException, GeneralSecurityException;
+    }
+
+    /** Runs an operation on a private temporary key store, which is deleted afterwards. */
+    private Path withTemporaryStore(KeyStoreOperation work) throws IOException, InterruptedException, GeneralSecurityException {
+        Path own = Files.createTempDirectory(directory, "draft");
+        Path draft = own.resolve("draft.p12");
+        try {
+            return work.on(draft);
+        } finally {
+            Files.deleteIfExists(draft);
+            Files.delete(own);
+        }
+    }
+
+    private static KeyStore open(Path file) throws IOException, GeneralSecurityException {
+        KeyStore keys = KeyStore.getInstance("PKCS12");
+        try (InputStream in = Files.newInputStream(file)) {
+            keys.load(in, Keytool.PASSWORD.toCharArray());
+        }
+        return keys;
+    }
+
+    static String pem(String type, byte[] content) {
+        return "-----BEGIN " + type + "-----\n" + LINES.encodeToString(content) + "\n-----END " + type + "-----\n";
+    }
+
+    private Path write(String name, String text, String permissions) throws IOException {
+        Path draft = Files.createTempFile(directory, name, ".new");
+        Files.writeString(draft, text, StandardCharsets.US_ASCII);
+        return install(draft, directory.resolve(name + ".pem"), permissions);
+    }
+
+    /** Replaces the file atomically, so that a running broker never reads a partial one. */
+    private static Path install(Path draft, Path file, String permissions) throws IOException {
+        if (draft.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions));
+        }
+        new DurableFileOperations().replace(draft, file);
+        return file;
+    }
+}

@@ -1,0 +1,151 @@
+package io.epona.server.cli;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.BrokerNode;
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
+import io.epona.server.LogConfigurator;
+import io.epona.server.BuildVersion;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.BrokerConfigurer;
+import io.epona.server.config.ClusterNodeConfigurer;
+import io.epona.server.console.ConsoleRoutes;
+import io.epona.server.http.ManagementHttpServer;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CliExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a broker or cluster node, with its HTTP server, for the lifetime of the process. Confined to one thread.
+ *
+ * @param isUntilStdinEnds whether the end of standard input also stops it
+ */
+record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStdinEnds) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerProcessRunner.class);
+
+    private static final int NO_PORT = -1;
+
+    /**
+     * Runs the broker until it stops.
+     *
+     * @return the exit code of the process
+     */
+    int run(PrintWriter out, PrintWriter err) throws CommandFailedException, InterruptedException {
+        openAudit();
+        if (configuration.integer(ConfigKey.HTTP_PORT) == NO_PORT) {
+            return run(Optional.empty(), out, err);
+        }
+        try (ManagementHttpServer http = ManagementHttpServer.open(configuration, ConsoleRoutes.routes())) {
+            return run(Optional.of(http), out, err);
+        } catch (IOException e) {
+            throw new CommandFailedException(CliExitCode.START_REFUSED, CommandErrorReporter.cause(e), e);
+        }
+    }
+
+    private int run(Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+            throws CommandFailedException, InterruptedException {
+        BrokerBuilder builder = BrokerConfigurer.builder(configuration);
+        http.ifPresent(port -> builder.vmName(port.vmName()));
+        return configuration.has(ConfigKey.CLUSTER_MEMBERS)
+                ? runNode(builder, http, out, err)
+                : runStandalone(builder, http, out, err);
+    }
+
+    private int runNode(BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+            throws CommandFailedException, InterruptedException {
+        BrokerNode node;
+        try {
+            node = ClusterNodeConfigurer.start(configuration, builder, broker -> announceReady(broker, http, out));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new CommandFailedException(CliExitCode.START_REFUSED, e.getMessage(), e);
+        }
+        http.ifPresent(port -> port.onStarted(node));
+        BrokerShutdown stop = new BrokerShutdown(new BrokerShutdown.Running(node::close, node::failure), out, err);
+        stop.armForSignals();
+        SighupHandler.install(() -> reload(node.serving()));
+        if (isUntilStdinEnds) {
+            stop.armForEndOf(System.in);
+        }
+        out.println("Epona " + BuildVersion.text() + " node " + configuration.text(ConfigKey.CLUSTER_NODE) + " of "
+                + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
+        out.flush();
+        node.awaitEnd();
+        return stop.exitCode();
+    }
+
+    private int runStandalone(BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+            throws CommandFailedException, InterruptedException {
+        EponaBroker broker = start(builder);
+        BrokerShutdown stop = new BrokerShutdown(new BrokerShutdown.Running(broker::close, broker::failure), out, err);
+        stop.armForSignals();
+        if (isUntilStdinEnds) {
+            stop.armForEndOf(System.in);
+        }
+        announceReady(broker, http, out);
+        // Installed after the ready line, because it is one of the slowest steps of startup.
+        SighupHandler.install(() -> reload(Optional.of(broker)));
+        broker.awaitEnd();
+        return stop.exitCode();
+    }
+
+    private static void announceReady(EponaBroker broker, Optional<ManagementHttpServer> http, PrintWriter out) {
+        http.ifPresent(port -> port.onStarted(broker));
+        String monitoring = http.map(port -> ", console at " + port.url()).orElse("");
+        long readyMs = ManagementFactory.getRuntimeMXBean().getUptime();
+        String where = broker.dataDirectory().map(data -> "data in " + data).orElse("nothing on disk");
+        String secure = broker.tlsUri()
+                .filter(uri -> !uri.equals(broker.uri()))
+                .map(uri -> ", " + uri)
+                .orElse("");
+        out.println("Epona " + BuildVersion.text() + " ready in " + readyMs + " ms at " + broker.uri() + secure + ", "
+                + where + monitoring);
+        out.flush();
+    }
+
+    /** Auditing is enabled if an audit file or a users file is configured. */
+    private void openAudit() throws CommandFailedException {
+        if (configuration.has(ConfigKey.AUDIT)) {
+            Path file = Path.of(configuration.text(ConfigKey.AUDIT));
+            try {
+                LogConfigurator.auditTo(file);
+            } catch (IOException e) {
+                throw new CommandFailedException(
+                        CliExitCode.START_REFUSED, "audit file cannot be written: file=" + file + " cause=" + e, e);
+            }
+        } else if (configuration.has(ConfigKey.USERS)) {
+            LogConfigurator.enableAudit();
+        }
+    }
+
+    /** @param serving empty if another node is the leader */
+    private void reload(Optional<EponaBroker> serving) {
+        try {
+            openAudit();
+            if (serving.isPresent() && serving.get().users().isConfigured()) {
+                serving.get().reload();
+            } else {
+                LOGGER.info("nothing to reload: broker has no users file or is not the leader");
+            }
+        } catch (CommandFailedException e) {
+            LOGGER.error("{}", e.getMessage());
+        } catch (IllegalArgumentException e) {
+            // The broker has already logged the error, and a signal has no caller to report it to.
+        }
+    }
+
+    private static EponaBroker start(BrokerBuilder builder) throws CommandFailedException {
+        try {
+            return builder.start();
+        } catch (BrokerStartException e) {
+            throw new CommandFailedException(CliExitCode.START_REFUSED, CommandErrorReporter.cause(e), e);
+        }
+    }
+}

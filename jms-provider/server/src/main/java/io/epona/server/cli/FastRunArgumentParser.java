@@ -1,0 +1,52 @@
+package io.epona.server.cli;
+
+import io.epona.server.config.ConfigException;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Parses the common forms of {@code epona run}, such as {@code run --data DIR --port N}, without picocli, whose loading
+ * takes a fifth of the startup time. Any other command line, including an invalid one, is left to {@link RunCommand}.
+ */
+final class FastRunArgumentParser {
+    private static final Map<String, ConfigKey> SETTINGS = Map.of(
+            "--data", ConfigKey.DATA,
+            "--host", ConfigKey.HOST,
+            "--port", ConfigKey.PORT,
+            "--durability", ConfigKey.DURABILITY,
+            "--users", ConfigKey.USERS,
+            "--rights", ConfigKey.RIGHTS);
+
+    private static final String UNTIL_STDIN_ENDS = "--until-stdin-ends";
+
+    private FastRunArgumentParser() {}
+
+    /** Returns empty if {@link RunCommand} must parse the command line. */
+    static Optional<BrokerProcessRunner> parse(String... arguments) {
+        if (arguments.length == 0 || !arguments[0].equals("run")) {
+            return Optional.empty();
+        }
+        Map<String, ConfigKey> left = new HashMap<>(SETTINGS);
+        ServerConfiguration configuration = ServerConfiguration.defaults();
+        boolean isUntilStdinEnds = false;
+        for (int i = 1; i < arguments.length; i++) {
+            if (arguments[i].equals(UNTIL_STDIN_ENDS) && !isUntilStdinEnds) {
+                isUntilStdinEnds = true;
+                continue;
+            }
+            ConfigKey key = left.remove(arguments[i++]);
+            if (key == null || i == arguments.length || arguments[i].startsWith("-")) {
+                return Optional.empty();
+            }
+            try {
+                configuration.override(key, arguments[i]);
+            } catch (ConfigException e) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new BrokerProcessRunner(configuration, isUntilStdinEnds));
+    }
+}

@@ -1,0 +1,33 @@
+package io.epona.server.cluster;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.server.monitor.ClusterFields;
+import io.epona.server.monitor.ClusterFindings;
+import io.epona.server.text.AlignedTable;
+import java.io.PrintWriter;
+
+/** Prints the status of a cluster as a table. */
+final class ClusterStatusTable {
+    private ClusterStatusTable() {}
+
+    static void print(ClusterView view, PrintWriter out) {
+        out.println(
+                view.leader().map(leader -> "node " + leader.node() + " leads").orElse("no node leads"));
+        AlignedTable table = new AlignedTable("node", "address", "behind", "silent ms", "supports", "role", "term");
+        for (ClusterView.Member member : view.members()) {
+            int supported = member.supportedEffectsVersion();
+            table.add(
+                    member.node(),
+                    member.address(),
+                    view.lag(member),
+                    member.silentMs(),
+                    supported == 0 ? "unknown" : supported,
+                    member.role().label(),
+                    member.term() < 0 ? "unknown" : member.term());
+        }
+        table.print(out);
+        ClusterFields.activeEffectsVersion(view)
+                .ifPresent(version -> out.println("effects version " + version + " is active"));
+        ClusterFindings.in(view).forEach(finding -> out.println(finding.line()));
+    }
+}

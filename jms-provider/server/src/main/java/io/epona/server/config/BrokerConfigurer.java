@@ -1,0 +1,107 @@
+package io.epona.server.config;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.Budgets;
+import io.epona.broker.settings.Limits;
+import io.epona.protocol.Durability;
+import io.epona.protocol.tls.ServerTls;
+import io.epona.protocol.tls.ServerTls.ClientCertificates;
+import io.epona.protocol.tls.TlsFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Translates a configuration into a {@link BrokerBuilder}. */
+public final class BrokerConfigurer {
+    private BrokerConfigurer() {}
+
+    /** Returns a builder that is ready to start the configured broker. */
+    public static BrokerBuilder builder(ServerConfiguration configuration) {
+        BrokerBuilder builder = EponaBroker.builder()
+                .host(configuration.text(ConfigKey.HOST))
+                .port(configuration.integer(ConfigKey.PORT))
+                .durability(Durability.named(configuration.text(ConfigKey.DURABILITY))
+                        .orElseThrow())
+                .resumeGraceMs(configuration.integer(ConfigKey.RESUME_GRACE_MS))
+                .limits(limits(configuration))
+                .transactionTimeout(Duration.ofMillis(configuration.number(ConfigKey.TRANSACTION_TIMEOUT_MS)))
+                .transactionOutcomeRetention(Duration.ofMillis(configuration.number(ConfigKey.OUTCOME_RETENTION_MS)))
+                .destinations(configuration.destinations())
+                .scrubRate(configuration.number(ConfigKey.SCRUB_RATE))
+                .journal(journal -> journal.segmentLength(configuration.integer(ConfigKey.SEGMENT_LENGTH))
+                        .spareSegments(configuration.integer(ConfigKey.SPARE_SEGMENTS))
+                        .saturationLength(configuration.integer(ConfigKey.SATURATION_LENGTH)));
+        if (configuration.flag(ConfigKey.MEMORY)) {
+            builder.inMemory();
+        } else {
+            builder.dataDirectory(
+                    Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize());
+        }
+        if (configuration.number(ConfigKey.MAX_HEAP) != 0) {
+            builder.budgets(Budgets.ofProcess().withHeap(configuration.number(ConfigKey.MAX_HEAP)));
+        }
+        if (configuration.has(ConfigKey.USERS)) {
+            builder.users(Path.of(configuration.text(ConfigKey.USERS)));
+        }
+        if (configuration.has(ConfigKey.RIGHTS)) {
+            builder.rights(Path.of(configuration.text(ConfigKey.RIGHTS)));
+        }
+        if (configuration.has(ConfigKey.ANONYMOUS)) {
+            builder.anonymous(configuration.flag(ConfigKey.ANONYMOUS));
+        }
+        Optional<ServerTls> tls = tls(configuration);
+        if (tls.isPresent() && configuration.has(ConfigKey.TLS_PORT)) {
+            builder.tls(tls.get(), configuration.integer(ConfigKey.TLS_PORT));
+        } else {
+            tls.ifPresent(builder::tls);
+        }
+        return builder;
+    }
+
+    /** Returns the TLS settings, or empty if TLS is not configured. */
+    public static Optional<ServerTls> tls(ServerConfiguration configuration) {
+        boolean isUnset = Stream.of(
+                        ConfigKey.TLS_CERTIFICATE,
+                        ConfigKey.TLS_KEY,
+                        ConfigKey.TLS_PASSWORD_FILE,
+                        ConfigKey.TLS_PORT,
+                        ConfigKey.TLS_TRUST)
+                .noneMatch(configuration::has);
+        ClientCertificates clients = ClientCertificates.valueOf(
+                configuration.text(ConfigKey.TLS_CLIENT_CERTIFICATES).toUpperCase(Locale.ROOT));
+        if (isUnset && clients == ClientCertificates.NONE) {
+            return Optional.empty();
+        }
+        if (!configuration.has(ConfigKey.TLS_CERTIFICATE)) {
+            throw new IllegalArgumentException(
+                    "TLS needs a certificate: another tls.* key is set, but tls.certificate is missing");
+        } else if ((clients == ClientCertificates.NONE) == configuration.has(ConfigKey.TLS_TRUST)) {
+            throw new IllegalArgumentException("tls.trust lists the CAs of client certificates, and must be set together with"
+                    + " tls.clientCertificates: tls.clientCertificates=" + clients.label() + " tls.trust="
+                    + configuration.text(ConfigKey.TLS_TRUST));
+        }
+        TlsFiles files = new TlsFiles(
+                path(configuration, ConfigKey.TLS_CERTIFICATE),
+                path(configuration, ConfigKey.TLS_KEY),
+                path(configuration, ConfigKey.TLS_PASSWORD_FILE),
+                path(configuration, ConfigKey.TLS_TRUST));
+        return Optional.of(new ServerTls(files, clients));
+    }
+
+    static Path path(ServerConfiguration configuration, ConfigKey key) {
+        return configuration.has(key) ? Path.of(configuration.text(key)) : null;
+    }
+
+    private static Limits limits(ServerConfiguration configuration) {
+        long memory = configuration.number(ConfigKey.MAX_MEMORY);
+        long limit = memory == 0 ? Limits.defaults().memory() : memory;
+        return new Limits(
+                limit,
+                configuration.number(ConfigKey.PRODUCER_WINDOW),
+                configuration.number(ConfigKey.MAX_TRANSACTION),
+                configuration.integer(ConfigKey.MAX_CONNECTIONS));
+    }
+}

@@ -1,0 +1,64 @@
+package io.epona.server.config;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.BrokerNode;
+import io.epona.broker.EponaBroker;
+import io.epona.cluster.AeronAgreement;
+import io.epona.cluster.ClusterSettings;
+import io.epona.cluster.NetworkSettings;
+import io.epona.protocol.tls.TlsFiles;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Starts a cluster node from a configuration. */
+public final class ClusterNodeConfigurer {
+    private ClusterNodeConfigurer() {}
+
+    /**
+     * Starts a node, which serves clients whenever it is the leader.
+     *
+     * @param settings the builder of its broker, created from the same configuration
+     * @param onServing called with the broker each time the node starts serving
+     * @throws IllegalArgumentException if the cluster settings are invalid
+     * @throws IllegalStateException if this JVM cannot run a node
+     */
+    public static BrokerNode start(
+            ServerConfiguration configuration, BrokerBuilder settings, Consumer<EponaBroker> onServing) {
+        if (!configuration.has(ConfigKey.CLUSTER_NODE)) {
+            throw new IllegalArgumentException(
+                    "node number is missing, set cluster.node or --cluster-node: members="
+                            + configuration.text(ConfigKey.CLUSTER_MEMBERS));
+        } else if (configuration.flag(ConfigKey.MEMORY)) {
+            throw new IllegalArgumentException("a cluster node requires a data directory: memory=true");
+        }
+        ClusterSettings cluster = new ClusterSettings(
+                configuration.integer(ConfigKey.CLUSTER_NODE),
+                ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS)),
+                Path.of(configuration.text(ConfigKey.DATA))
+                        .toAbsolutePath()
+                        .normalize()
+                        .resolve("cluster"),
+                configuration.number(ConfigKey.CLUSTER_LOG_LENGTH),
+                configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS),
+                network(configuration));
+        return BrokerNode.start(settings, new AeronAgreement(cluster, new ClusterSettingHashes(configuration)), onServing);
+    }
+
+    /**
+     * Returns the settings for traffic between nodes.
+     *
+     * @throws IllegalArgumentException if they are incomplete or invalid
+     */
+    public static NetworkSettings network(ServerConfiguration configuration) {
+        TlsFiles tls = new TlsFiles(
+                BrokerConfigurer.path(configuration, ConfigKey.CLUSTER_TLS_CERTIFICATE),
+                BrokerConfigurer.path(configuration, ConfigKey.CLUSTER_TLS_KEY),
+                BrokerConfigurer.path(configuration, ConfigKey.CLUSTER_TLS_PASSWORD_FILE),
+                BrokerConfigurer.path(configuration, ConfigKey.CLUSTER_TLS_TRUST));
+        return new NetworkSettings(
+                configuration.integer(ConfigKey.CLUSTER_MTU),
+                configuration.text(ConfigKey.CLUSTER_SOURCE_PORTS),
+                tls.equals(new TlsFiles(null, null, null, null)) ? null : tls,
+                configuration.flag(ConfigKey.CLUSTER_TLS_REQUIRED));
+    }
+}

@@ -1,0 +1,88 @@
+package io.epona.server.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Supplies a hash of each setting that must be identical on all cluster nodes, so that they can detect configuration
+ * drift. The users and permissions files are hashed by content, which may change at any time. Confined to one thread.
+ */
+final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
+    /** Settings that may differ between nodes: addresses, paths, identity and certificates. */
+    private static final Set<ConfigKey> PER_NODE = EnumSet.of(
+            ConfigKey.HOST,
+            ConfigKey.PORT,
+            ConfigKey.HTTP_HOST,
+            ConfigKey.HTTP_PORT,
+            ConfigKey.DATA,
+            ConfigKey.AUDIT,
+            ConfigKey.TLS_CERTIFICATE,
+            ConfigKey.TLS_KEY,
+            ConfigKey.TLS_TRUST,
+            ConfigKey.CLUSTER_SOURCE_PORTS,
+            ConfigKey.CLUSTER_TLS_CERTIFICATE,
+            ConfigKey.CLUSTER_TLS_KEY,
+            ConfigKey.CLUSTER_TLS_PASSWORD_FILE,
+            ConfigKey.CLUSTER_TLS_TRUST,
+            ConfigKey.CLUSTER_TLS_REQUIRED,
+            ConfigKey.CLUSTER_NODE,
+            ConfigKey.CLUSTER_MEMBERS);
+
+    private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS);
+
+    /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
+    private static final Set<ConfigKey> ADDED =
+            EnumSet.of(ConfigKey.MAX_HEAP, ConfigKey.SCRUB_RATE, ConfigKey.CLUSTER_MTU);
+
+    private final ServerConfiguration configuration;
+    private final Map<String, Integer> fixed = new LinkedHashMap<>();
+    private final Map<ConfigKey, Content> contents = new HashMap<>();
+
+    private record Content(FileTime changed, int hash) {}
+
+    ClusterSettingHashes(ServerConfiguration configuration) {
+        this.configuration = configuration;
+        for (ConfigKey key : ConfigKey.values()) {
+            boolean isOmitted = ADDED.contains(key) && configuration.text(key).equals(key.defaultText());
+            if (!PER_NODE.contains(key) && !FILES.contains(key) && !isOmitted) {
+                fixed.put(key.key(), configuration.text(key).hashCode());
+            }
+        }
+        configuration.destinationTexts().forEach((key, value) -> fixed.put(key, value.hashCode()));
+    }
+
+    @Override
+    public Map<String, Integer> get() {
+        Map<String, Integer> all = new LinkedHashMap<>(fixed);
+        for (ConfigKey key : FILES) {
+            if (configuration.has(key)) {
+                all.put(key.key(), hash(key));
+            }
+        }
+        return all;
+    }
+
+    private int hash(ConfigKey key) {
+        Path file = Path.of(configuration.text(key));
+        Content known = contents.get(key);
+        try {
+            FileTime changed = Files.getLastModifiedTime(file);
+            if (known == null || !known.changed().equals(changed)) {
+                known = new Content(changed, Files.readString(file).hashCode());
+                contents.put(key, known);
+            }
+        } catch (IOException e) {
+            // The file is being replaced or is unreadable; the broker reports that separately.
+            return known == null ? 0 : known.hash();
+        }
+        return known.hash();
+    }
+}

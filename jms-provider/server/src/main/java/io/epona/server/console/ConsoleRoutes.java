@@ -1,0 +1,69 @@
+package io.epona.server.console;
+
+import io.epona.server.http.HttpRoute;
+import io.epona.server.http.HttpWorkload;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The route table of the web console and its HTTP API. */
+public final class ConsoleRoutes {
+    private static final String GET = "GET";
+
+    private ConsoleRoutes() {}
+
+    /** Returns all routes. A route uses POST if and only if it changes something. */
+    public static List<HttpRoute> routes() {
+        BrokerApi broker = new BrokerApi();
+        ClusterApi cluster = new ClusterApi();
+        DestinationApi destinations = new DestinationApi();
+        MessageApi messages = new MessageApi();
+        SchedulingApi time = new SchedulingApi();
+        MessageSearchApi search = new MessageSearchApi();
+        TransactionApi transactions = new TransactionApi();
+        List<HttpRoute> routes = new ArrayList<>(ConsoleStaticFile.routes());
+        routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpWorkload.DESTINATIONS));
+        routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
+        routes.add(HttpRoute.post("/api/cluster/step-down", cluster::stepDown));
+        routes.add(new HttpRoute(GET, "/api/syncs", broker::syncs));
+        routes.add(new HttpRoute(GET, "/api/stages", broker::stages));
+        routes.add(HttpRoute.post("/api/reload", broker::reload));
+        routes.add(new HttpRoute(GET, "/api/connections", broker::connections));
+        routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
+        routes.add(new HttpRoute(GET, "/api/consumers", broker::consumers));
+        routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpWorkload.DESTINATIONS));
+        routes.add(new HttpRoute(GET, "/api/subscriptions", destinations::subscriptions));
+        routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));
+        routes.add(HttpRoute.post("/api/destinations/delete", destinations::delete, "destination", "force"));
+        routes.add(HttpRoute.post("/api/destinations/pause", destinations::pause, "destination", "who", "reason"));
+        routes.add(HttpRoute.post("/api/destinations/resume", destinations::resume, "destination"));
+        routes.add(HttpRoute.post("/api/destinations/set", destinations::set, "destination", "property", "value"));
+        routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpWorkload.BROWSE));
+        routes.add(HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
+        routes.add(HttpRoute.post("/api/messages/purge", messages::purge, "queue", "selector", "id"));
+        routes.add(HttpRoute.post("/api/messages/move", messages::move, "queue", "target", "selector", "id"));
+        routes.add(HttpRoute.post("/api/messages/return", messages::sendBack, "queue", "selector", "id")
+                .on(HttpWorkload.BROWSE));
+        routes.add(new HttpRoute(GET, "/api/messages/find", search::find));
+        routes.add(new HttpRoute(GET, "/api/messages/trace", search::trace));
+        routes.add(new HttpRoute(GET, "/api/messages/delayed", time::delayed));
+        routes.add(HttpRoute.post("/api/messages/reschedule", time::reschedule, "queue", "to", "selector", "id"));
+        routes.add(HttpRoute.post("/api/messages/cancel", time::cancel, "queue", "selector", "id"));
+        routes.add(new HttpRoute(GET, "/api/schedules", time::schedules));
+        routes.add(HttpRoute.post(
+                "/api/schedules/create", time::createSchedule, "name", "cron", "destination", "zone", "body"));
+        routes.add(HttpRoute.post("/api/schedules/delete", time::deleteSchedule, "name"));
+        routes.add(HttpRoute.post(
+                "/api/subscriptions/create",
+                time::createSubscription,
+                "topic",
+                "subscription",
+                "from",
+                "clientId",
+                "shared",
+                "selector"));
+        routes.add(HttpRoute.post("/api/subscriptions/seek", time::seek, "subscription", "to", "clientId"));
+        routes.add(new HttpRoute(GET, "/api/transactions", transactions::list));
+        routes.add(HttpRoute.post("/api/transactions/decide", transactions::decide, "xid", "decision"));
+        return routes;
+    }
+}

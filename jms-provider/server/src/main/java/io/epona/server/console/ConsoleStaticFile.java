@@ -1,0 +1,43 @@
+package io.epona.server.console;
+
+import io.epona.server.http.HandlerResponse;
+import io.epona.server.http.HttpRoute;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A static resource of the web console. */
+record ConsoleStaticFile(String path, String name, String type) {
+    private static final int OK = 200;
+    private static final String SCRIPT = "text/javascript; charset=utf-8";
+
+    /** Served without authentication: they contain no data, so an unauthorized user sees empty tables. */
+    static final List<ConsoleStaticFile> ALL = List.of(
+            new ConsoleStaticFile("/", "index.html", "text/html; charset=utf-8"),
+            new ConsoleStaticFile("/console.css", "console.css", "text/css; charset=utf-8"),
+            new ConsoleStaticFile("/console.js", "console.js", SCRIPT),
+            new ConsoleStaticFile("/cluster.js", "cluster.js", SCRIPT),
+            new ConsoleStaticFile("/page.js", "page.js", SCRIPT),
+            new ConsoleStaticFile("/queue.js", "queue.js", SCRIPT),
+            new ConsoleStaticFile("/time.js", "time.js", SCRIPT),
+            new ConsoleStaticFile("/icon.svg", "icon.svg", "image/svg+xml"),
+            new ConsoleStaticFile("/api/openapi.json", "openapi.json", "application/json"));
+
+    static List<HttpRoute> routes() {
+        return Stream.concat(ALL.stream(), Stream.of(ALL.get(ALL.size() - 2).at("/favicon.ico")))
+                .map(file -> new HttpRoute("GET", file.path, request -> file.answer()))
+                .toList();
+    }
+
+    private ConsoleStaticFile at(String otherPath) {
+        return new ConsoleStaticFile(otherPath, name, type);
+    }
+
+    HandlerResponse answer() throws IOException {
+        try (InputStream in = ConsoleStaticFile.class.getResourceAsStream(name)) {
+            return new HandlerResponse(OK, type, in.readAllBytes(), Map.of());
+        }
+    }
+}

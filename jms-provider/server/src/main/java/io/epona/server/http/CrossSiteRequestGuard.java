@@ -1,0 +1,56 @@
+package io.epona.server.http;
+
+import io.epona.shaded.io.netty.handler.codec.http.HttpHeaders;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Protects the HTTP port against cross-site request forgery (CSRF) and DNS rebinding. */
+final class CrossSiteRequestGuard {
+    private static final Pattern ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.%]+\\]");
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+    private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
+
+    private final String ownName;
+
+    private final boolean isLocal;
+
+    /**
+     * Creates the guard of one port.
+     *
+     * @param ownName the configured host name or address of the port
+     * @param isLocal whether the port is bound to loopback, where it may have no authentication; on other addresses,
+     *     the TLS certificate restricts the host names
+     */
+    CrossSiteRequestGuard(String ownName, boolean isLocal) {
+        this.isLocal = isLocal;
+        this.ownName = ownName.toLowerCase(Locale.ROOT);
+    }
+
+    void check(String method, HttpHeaders headers) throws HttpException {
+        String host = headers.get("Host");
+        if (host == null) {
+            // Browsers always send a Host header.
+            return;
+        }
+        String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
+        if (isLocal && !ADDRESS.matcher(name).matches() && !name.equals("localhost") && !name.equals(ownName)) {
+            throw new HttpException(
+                    HttpException.FORBIDDEN, "Host header must be an IP address, localhost or http.host: host=" + host);
+        }
+        if (SAFE_METHODS.contains(method)) {
+            return;
+        }
+        String site = headers.get("Sec-Fetch-Site");
+        String origin = headers.get("Origin");
+        boolean isOwn = site == null
+                ? origin == null
+                        || origin.equalsIgnoreCase("http://" + host)
+                        || origin.equalsIgnoreCase("https://" + host)
+                : OWN_SITES.contains(site);
+        if (!isOwn) {
+            throw new HttpException(HttpException.FORBIDDEN, "cross-site request rejected: origin=" + origin);
+        }
+    }
+}

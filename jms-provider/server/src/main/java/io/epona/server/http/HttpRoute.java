@@ -1,0 +1,34 @@
+package io.epona.server.http;
+
+import java.util.List;
+
+/**
+ * Binds a handler to an HTTP method and path.
+ *
+ * @param method the HTTP method
+ * @param workload selects the thread pool that runs the handler
+ * @param parameters the accepted query parameters; not used for GET, which ignores unknown ones
+ */
+public record HttpRoute(String method, String path, HttpRequestHandler handler, HttpWorkload workload, List<String> parameters) {
+    public HttpRoute(String method, String path, HttpRequestHandler handler) {
+        this(method, path, handler, HttpWorkload.GENERAL);
+    }
+
+    public HttpRoute(String method, String path, HttpRequestHandler handler, HttpWorkload workload) {
+        this(method, path, handler, workload, List.of());
+    }
+
+    /** A route that changes something. Its handler runs only if the request has no other parameters than these. */
+    public static HttpRoute post(String path, HttpRequestHandler handler, String... parameters) {
+        return new HttpRoute("POST", path, handler, HttpWorkload.GENERAL, List.of(parameters));
+    }
+
+    /** Returns this route with a different thread pool. */
+    public HttpRoute on(HttpWorkload other) {
+        return new HttpRoute(method, path, handler, other, parameters);
+    }
+
+    boolean isReadOnly() {
+        return method.equals("GET");
+    }
+}

@@ -1,0 +1,80 @@
+package io.epona.server.http;
+
+import io.epona.broker.BrokerNode;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.users.Users;
+import java.util.Optional;
+
+/**
+ * The state of the process as the HTTP server sees it: a single broker, or a cluster node, which has a broker only
+ * while it is the leader. Thread-safe.
+ */
+final class LocalNodeState {
+    private final boolean isConfiguredAsNode;
+    /** Null for a single broker, and while the node starts. */
+    private volatile BrokerNode node;
+    /** The most recently started broker; null before the first. */
+    private volatile EponaBroker broker;
+
+    LocalNodeState(boolean isConfiguredAsNode) {
+        this.isConfiguredAsNode = isConfiguredAsNode;
+    }
+
+    void onStarted(BrokerNode started) {
+        node = started;
+    }
+
+    void onStarted(EponaBroker started) {
+        broker = started;
+    }
+
+    boolean isClustered() {
+        return isConfiguredAsNode || node != null;
+    }
+
+    /** Returns empty during startup, on a follower, and after the broker has stopped. */
+    Optional<EponaBroker> broker() {
+        return Optional.ofNullable(broker)
+                .filter(started -> !started.isClosed() && started.failure().isEmpty());
+    }
+
+    /** A node's broker also fails when it loses leadership, which is not a failure of the node. */
+    boolean hasFailed() {
+        return isClustered()
+                ? Optional.ofNullable(node).flatMap(BrokerNode::failure).isPresent()
+                : Optional.ofNullable(broker).flatMap(EponaBroker::failure).isPresent();
+    }
+
+    /** Whether this is a node that has no broker at present. */
+    boolean isStandby() {
+        return isClustered() && broker().isEmpty();
+    }
+
+    /** Empty for a single broker, and while the node starts. */
+    Optional<ClusterView> view() {
+        return Optional.ofNullable(node).flatMap(BrokerNode::view);
+    }
+
+    /** Empty for a single broker, and while the node starts. */
+    Optional<Users> users() {
+        return Optional.ofNullable(node).flatMap(BrokerNode::users);
+    }
+
+    /** Describes why no broker is serving here. */
+    String unavailability() {
+        if (isStandby()) {
+            return "node does not serve clients: " + role();
+        }
+        return broker == null ? "broker is starting" : "broker does not respond";
+    }
+
+    /** The role of the node and the number of its leader, for error messages. */
+    String role() {
+        return view().map(view -> "role=" + view.self().role().label() + " leader="
+                        + view.leader()
+                                .map(leader -> Integer.toString(leader.node()))
+                                .orElse("none"))
+                .orElse("role=" + ClusterView.Role.STARTING.label());
+    }
+}

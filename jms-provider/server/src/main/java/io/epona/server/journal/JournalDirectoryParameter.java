@@ -1,0 +1,26 @@
+package io.epona.server.journal;
+
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Parameters;
+
+/** The parameter that selects the journal to read. */
+final class JournalDirectoryParameter {
+    @Parameters(paramLabel = "DIR", description = "Data directory of a broker, or its journal subdirectory.")
+    private Path directory;
+
+    Path given() {
+        return directory;
+    }
+
+    /** Returns the directory that contains the segment files. */
+    Path path() throws CommandFailedException {
+        if (!Files.isDirectory(directory)) {
+            throw new CommandFailedException(CliExitCode.FAILED, "not a directory: directory=" + directory, null);
+        }
+        Path journal = directory.resolve("journal");
+        return Files.isDirectory(journal) ? journal : directory;
+    }
+}

@@ -1,0 +1,36 @@
+package io.epona.server.journal;
+
+import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalOpenException;
+import io.epona.server.shell.CommandFailedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that select a journal and the output format. */
+final class JournalToolOptions {
+    @Mixin
+    private JournalDirectoryParameter directory;
+
+    @Option(names = "--json", description = "Print JSON, one object per line.")
+    private boolean isJson;
+
+    boolean isJson() {
+        return isJson;
+    }
+
+    /** Returns the directory as the user gave it. */
+    Path directory() {
+        return directory.given();
+    }
+
+    /** See {@link JournalDirectoryParameter#path()}. */
+    Path path() throws CommandFailedException {
+        return directory.path();
+    }
+
+    JournalInspection open() throws CommandFailedException, IOException, JournalOpenException {
+        return JournalInspection.open(directory.path());
+    }
+}

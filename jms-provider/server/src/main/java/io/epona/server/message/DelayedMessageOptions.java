@@ -1,0 +1,35 @@
+package io.epona.server.message;
+
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.CliExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that select delayed messages of a queue. */
+final class DelayedMessageOptions {
+    @Option(names = "--id", paramLabel = "ID", description = "Select the message with this JMSMessageID.")
+    private String id;
+
+    @Mixin
+    private MessageFilterOptions selection;
+
+    @Option(names = "--all", description = "Select all delayed messages.")
+    private boolean isAll;
+
+    /** @throws CommandFailedException unless exactly one of the selecting options is given */
+    String selector() throws CommandFailedException {
+        String selector = selection.selector();
+        if (id != null && !selector.isEmpty() || isAll && (id != null || !selector.isEmpty())) {
+            throw new CommandFailedException(CliExitCode.USAGE, "--id, --selector and --all are mutually exclusive", null);
+        } else if (id != null) {
+            return "JMSMessageID = '" + id.replace("'", "''") + "'";
+        } else if (selector.isEmpty() && !isAll) {
+            throw new CommandFailedException(CliExitCode.USAGE, "one of --id, --selector or --all is required", null);
+        }
+        return selector;
+    }
+
+    long limit() throws CommandFailedException {
+        return selection.limit();
+    }
+}

@@ -1,0 +1,62 @@
+package io.epona.server.shell;
+
+import io.epona.protocol.EponaUri;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The options that select a broker and the credentials for it. */
+public final class BrokerLoginOptions {
+    /** The environment variable for the password. */
+    static final String PASSWORD_VARIABLE = "EPONA_PASSWORD";
+
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            defaultValue = EponaUri.DEFAULT,
+            description = "Broker URL (default: ${DEFAULT-VALUE}).")
+    private String url;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = {
+                "User name.",
+                "The password is read from --password-file, the environment variable EPONA_PASSWORD, or a prompt."
+            })
+    private String user;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "Read the password from the first line of this file.")
+    private Path passwordFile;
+
+    public String url() {
+        return url;
+    }
+
+    /** Returns null if no user was given. */
+    public String user() {
+        return user;
+    }
+
+    /** Returns null if no user was given. May prompt for the password. */
+    public String password() throws CommandFailedException, IOException {
+        if (user == null) {
+            return null;
+        }
+        String variable = System.getenv(PASSWORD_VARIABLE);
+        Console console = System.console();
+        if (passwordFile != null) {
+            return PasswordReader.ofFile(passwordFile);
+        } else if (variable != null) {
+            return variable;
+        } else if (console != null) {
+            return PasswordReader.ofConsole(console, "Password for " + user);
+        }
+        throw new CommandFailedException(
+                CliExitCode.USAGE, "password is required: use --password-file or set " + PASSWORD_VARIABLE, null);
+    }
+}

@@ -1,0 +1,80 @@
+package io.epona.server.shell;
+
+import io.epona.server.TypoCorrection;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Collection;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Reports a command's failure as one line on standard error. */
+public final class CommandErrorReporter {
+    private CommandErrorReporter() {}
+
+    /** Reports a usage error. */
+    public static int onUsage(ParameterException e, String[] arguments) {
+        CommandLine command = e.getCommandLine();
+        String name = command.getCommandSpec().qualifiedName();
+        command.getErr().println(name + ": " + problem(e) + " (see " + name + " --help)");
+        return CliExitCode.USAGE;
+    }
+
+    /** Reports a failure, with its stack trace if {@code --verbose} was given. */
+    public static int onFailure(Exception e, CommandLine command, ParseResult parsed) {
+        int exitCode = onFailure(e, command.getErr());
+        if (command.getCommand() instanceof VerboseCommand verbose && verbose.isVerbose()) {
+            LoggerFactory.getLogger(CommandErrorReporter.class).error("command failed", e);
+        }
+        return exitCode;
+    }
+
+    /** Prints the failure, and returns its exit code. */
+    public static int onFailure(Exception e, PrintWriter err) {
+        err.println("epona: " + cause(e));
+        return e instanceof CommandFailedException known ? known.exitCode() : CliExitCode.FAILED;
+    }
+
+    /** Returns the exception's message as one line. */
+    public static String cause(Throwable e) {
+        if (e instanceof NoSuchFileException missing && missing.getFile().endsWith(".epj")) {
+            // A running broker deletes its oldest segments.
+            return "segment was deleted while the command was running, run it again: file="
+                    + missing.getFile();
+        }
+        String message = e.getMessage();
+        String line = message == null ? e.getClass().getSimpleName() : message.replaceAll("\\s*\\R\\s*", " ");
+        // The message of a file system exception is often just the file name.
+        boolean isBare = e instanceof FileSystemException && !line.contains(": ");
+        return isBare ? e.getClass().getSimpleName() + ": " + line : line;
+    }
+
+    /** Returns the messages of the exception and of its root cause as one line. */
+    public static String rootCause(Throwable e) {
+        Throwable root = e;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root == e ? cause(e) : cause(e) + " cause=" + cause(root);
+    }
+
+    private static String problem(ParameterException e) {
+        if (e instanceof UnmatchedArgumentException unmatched) {
+            String word = unmatched.getUnmatched().get(0);
+            CommandSpec command = e.getCommandLine().getCommandSpec();
+            Collection<String> known = unmatched.isUnknownOption()
+                    ? command.optionsMap().keySet()
+                    : command.subcommands().keySet();
+            String hint = TypoCorrection.to(word, known)
+                    .map(w -> "; did you mean " + w + "?")
+                    .orElse("");
+            return (unmatched.isUnknownOption() ? "unknown option: " : "unexpected argument: ") + word + hint;
+        }
+        String message = cause(e).replaceFirst("^Error: ", "");
+        return Character.toLowerCase(message.charAt(0)) + message.substring(1);
+    }
+}

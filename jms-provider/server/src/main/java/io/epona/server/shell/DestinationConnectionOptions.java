@@ -1,0 +1,50 @@
+package io.epona.server.shell;
+
+import io.epona.jms.EponaConnectionFactory;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The options that select a broker and a destination. */
+public final class DestinationConnectionOptions {
+    @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
+    private String destination;
+
+    @Mixin
+    private BrokerLoginOptions broker;
+
+    /** @throws CommandFailedException if the destination is malformed */
+    public String destination() throws CommandFailedException {
+        if (!DestinationUris.isValid(destination)) {
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
+                    "destination must be queue://name or topic://name: destination=" + destination,
+                    null);
+        }
+        return destination;
+    }
+
+    public boolean isTopic() {
+        return DestinationUris.isTopic(destination);
+    }
+
+    /**
+     * Connects. The caller closes the connection.
+     *
+     * @throws CommandFailedException if the URL is wrong
+     */
+    public Connection connect() throws CommandFailedException, JMSException, IOException {
+        return connect(broker);
+    }
+
+    public static Connection connect(BrokerLoginOptions broker) throws CommandFailedException, JMSException, IOException {
+        String password = broker.password();
+        try {
+            return new EponaConnectionFactory(broker.url()).createConnection(broker.user(), password);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.epona.server.transaction;
+
+import io.epona.jms.branch.XaBranchInfo;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.ConnectTarget;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.wire.BranchVerb;
+import jakarta.jms.JMSException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.XAException;
+
+/** Lists and resolves a broker's XA branches, on a new connection for each call. Thread-safe; blocks. */
+public record XaAdminClient(ConnectTarget way) {
+    /** Creates a client for a broker; a null user means anonymous access. */
+    public static XaAdminClient of(EponaUri uri, String user, String password) throws JMSException {
+        return new XaAdminClient(new ConnectTarget(uri, Credentials.of(user, password)));
+    }
+
+    private ResumableConnection connect() throws JMSException {
+        ResumableConnection link = ResumableConnection.connect(way, failure -> {
+            // The next request reports the failure.
+        });
+        boolean isIntroduced = false;
+        try {
+            link.handshake("");
+            isIntroduced = true;
+        } finally {
+            if (!isIntroduced) {
+                link.close();
+            }
+        }
+        return link;
+    }
+
+    /** Returns all active and prepared branches, and the heuristic outcomes that operators have decided. */
+    public List<XaBranchInfo> list() throws JMSException {
+        ResumableConnection link = connect();
+        try {
+            return link.openSession(false).branches().list(true);
+        } finally {
+            link.close();
+        }
+    }
+
+    /** @throws XAException if the broker did not complete the branch */
+    public void decide(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
+        ResumableConnection link = connect();
+        try {
+            link.openSession(false).branches().complete(verb, xid);
+        } finally {
+            link.close();
+        }
+    }
+
+    /** Returns the fields for JSON output. */
+    public static Map<String, Object> fields(XaBranchInfo branch) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("xid", branch.xid().toString());
+        fields.put("state", branch.state().name());
+        fields.put("startedMs", branch.startedMs());
+        fields.put("preparedMs", branch.preparedMs());
+        fields.put("timeoutMs", branch.timeoutMs());
+        fields.put("sent", branch.sent());
+        fields.put("consumed", branch.consumed());
+        fields.put("connection", branch.connection().toString());
+        fields.put("clientId", branch.clientId());
+        return fields;
+    }
+}

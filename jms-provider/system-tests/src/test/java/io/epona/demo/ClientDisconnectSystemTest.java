@@ -1,0 +1,119 @@
+package io.epona.demo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.server.cli.EponaCli;
+import io.epona.system.jvm.QuickJvm;
+import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Disconnects single clients for less and for more than the grace period, while others consume from the same queue, and
+ * occasionally kills the broker. {@code -Depona.seed=…} repeats the timing, as far as the machine is deterministic.
+ */
+class ClientDisconnectSystemTest {
+    private static final int CUTS = Integer.getInteger("epona.cuts", 20);
+    private static final int GRACE_MS = 200;
+    private static final int MAX_CUT_MS = 3 * GRACE_MS;
+    private static final int CONSUMERS = 3;
+    private static final int BODY_LENGTH = 256;
+    private static final int BATCH = 10;
+
+    private static final String QUEUE = "queue://cut.1";
+
+    private final long seed = Long.getLong("epona.seed", System.nanoTime());
+    private final Random random = new Random(seed);
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final OutageTimer outage = new OutageTimer();
+    private final List<FrameProxy> proxies = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    private BrokerProcess.Launch launch;
+    private BrokerProcess broker;
+
+    @AfterEach
+    void endBroker() throws IOException {
+        for (FrameProxy proxy : proxies) {
+            proxy.close();
+        }
+        if (broker != null) {
+            broker.close();
+        }
+    }
+
+    @Test
+    void shouldConsumeExactlyOnceWhicheverClientIsDisconnected(TestReporter reporter) throws Exception {
+        reporter.publishEntry("seed", Long.toString(seed));
+        Path config = Files.writeString(directory.resolve("epona.properties"), "resumeGraceMs=" + GRACE_MS + "\n");
+        launch = new BrokerProcess.Launch(
+                EponaCli.class.getName(),
+                directory.resolve("data"),
+                Ports.next(),
+                List.of("--config", config.toString()),
+                QuickJvm.options());
+        broker = BrokerProcess.start(launch).awaitReady();
+        WorkerGroup crew = new WorkerGroup(ledger);
+        for (int i = 0; i < CONSUMERS; i++) {
+            crew.startConsumer("consumer-" + i, new TransactedConsumer(newLoad(), QUEUE));
+        }
+        LoadContext sending = newLoad();
+        crew.startProducer("batches", new TransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
+        LoadContext blocking = newLoad();
+        crew.startProducer("blocking", new BlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
+        crew.awaitBegun();
+
+        for (int i = 0; i < CUTS && !crew.hasFailed(); i++) {
+            cutOff(crew, proxies.get(random.nextInt(proxies.size())), random.nextInt(5) == 0);
+        }
+
+        crew.stopProducers();
+        crew.drain();
+        crew.stopConsumers();
+        LedgerFindings findings = ledger.check();
+        String state = "seed=" + seed + " " + findings + " failures=" + crew.failures();
+        assertEquals(List.of(), crew.failures(), state);
+        // Order is not checked: messages prefetched by a lost client may be redelivered after their successors.
+        assertEquals(0, findings.lost() + findings.duplicated() + findings.phantom() + findings.torn(), state);
+        assertTrue(findings.consumed() > 0, state);
+    }
+
+    /** Each client has its own network path to the broker. */
+    private LoadContext newLoad() throws IOException {
+        FrameProxy proxy = new FrameProxy(launch.port());
+        proxies.add(proxy);
+        return new LoadContext(
+                new EponaConnectionFactory(proxy.uri()),
+                ledger,
+                outage,
+                new SendLatencies(outage),
+                BODY_LENGTH,
+                0,
+                BATCH);
+    }
+
+    private void cutOff(WorkerGroup crew, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
+        proxy.leadTo(Ports.next());
+        proxy.cut();
+        if (isBrokerKilled) {
+            broker.kill();
+            broker = BrokerProcess.start(launch).awaitReady();
+        }
+        ConditionPoller.await(crew::hasFailed, random.nextInt(MAX_CUT_MS));
+        proxy.leadTo(launch.port());
+        ConditionPoller.await(crew::hasFailed, random.nextInt(GRACE_MS));
+    }
+}

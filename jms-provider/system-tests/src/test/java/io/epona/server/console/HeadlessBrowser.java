@@ -1,0 +1,214 @@
+package io.epona.server.console;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.server.text.JsonWriter;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A headless Chromium with one open page, controlled through the DevTools protocol. Not thread-safe. */
+final class HeadlessBrowser implements AutoCloseable {
+    private static final long TIMEOUT_MS = 30_000;
+    private static final String LISTENING = "DevTools listening on ws://";
+    private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
+
+    private final Process process;
+    private final WebSocket socket;
+    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private int count;
+
+    private HeadlessBrowser(Process process, String address) throws Exception {
+        this.process = process;
+        HttpClient client = HttpClient.newHttpClient();
+        HttpRequest list = HttpRequest.newBuilder(URI.create("http://" + address + "/json/list"))
+                .build();
+        Map<?, ?> page = ((List<?>)
+                        JsonSchemaCheck.parse(client.send(list, BodyHandlers.ofString()).body()))
+                .stream()
+                        .map(each -> (Map<?, ?>) each)
+                        .filter(each -> each.get("type").equals("page"))
+                        .findFirst()
+                        .orElseThrow();
+        socket = client.newWebSocketBuilder()
+                .buildAsync(URI.create(page.get("webSocketDebuggerUrl").toString()), new Listener())
+                .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The program, from the system property {@code epona.chromium} or the path. */
+    static Optional<Path> program() {
+        String named = System.getProperty("epona.chromium");
+        Stream<Path> candidates = named != null
+                ? Stream.of(Path.of(named))
+                : Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+                        .flatMap(directory -> NAMES.stream().map(name -> Path.of(directory, name)));
+        return candidates.filter(Files::isExecutable).findFirst();
+    }
+
+    /** @param profile a temporary directory */
+    static HeadlessBrowser start(Path program, Path profile) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(),
+                "--headless",
+                "--disable-gpu",
+                "--disable-quic",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--no-first-run",
+                "--remote-debugging-port=0",
+                "--user-data-dir=" + profile,
+                "about:blank"));
+        if (System.getProperty("user.name").equals("root")) {
+            // It does not start as root otherwise.
+            command.add(1, "--no-sandbox");
+        }
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try {
+            BufferedReader out = process.inputReader();
+            String line = out.readLine();
+            while (line != null && !line.startsWith(LISTENING)) {
+                line = out.readLine();
+            }
+            assertTrue(line != null, "browser did not start");
+            String address = line.substring(LISTENING.length());
+            // Drain the remaining output, which would otherwise fill the pipe.
+            Thread reader = new Thread(() -> out.lines().forEach(each -> {}), "browser-output");
+            reader.setDaemon(true);
+            reader.start();
+            return new HeadlessBrowser(process, address.substring(0, address.indexOf('/')));
+        } catch (Exception | AssertionError e) {
+            end(process);
+            throw e;
+        }
+    }
+
+    /** Reassembles fragmented responses. */
+    private final class Listener implements WebSocket.Listener {
+        private final StringBuilder text = new StringBuilder();
+
+        @Override
+        public CompletionStage<?> onText(WebSocket from, CharSequence part, boolean isLast) {
+            text.append(part);
+            if (isLast) {
+                answers.add(text.toString());
+                text.setLength(0);
+            }
+            from.request(1);
+            return null;
+        }
+    }
+
+    private Map<?, ?> ask(String method, Map<String, ?> parameters) throws IOException, InterruptedException {
+        long id = ++count;
+        socket.sendText(JsonWriter.of(Map.of("id", id, "method", method, "params", parameters)), true)
+                .join();
+        while (true) {
+            String answer = answers.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertTrue(answer != null, "browser does not answer: method=" + method);
+            Map<?, ?> fields = (Map<?, ?>) JsonSchemaCheck.parse(answer);
+            if (fields.get("id") instanceof Number number && number.longValue() == id) {
+                assertTrue(fields.containsKey("result"), answer);
+                return (Map<?, ?>) fields.get("result");
+            }
+        }
+    }
+
+    /** Loads a page from scratch. */
+    void open(String url) throws IOException, InterruptedException {
+        ask("Page.navigate", Map.of("url", "about:blank"));
+        ask("Page.navigate", Map.of("url", url));
+        await("document.readyState === 'complete' && location.href !== 'about:blank'");
+    }
+
+    /** The value of a JavaScript expression. */
+    Object value(String expression) throws IOException, InterruptedException {
+        Map<?, ?> answer =
+                ask("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
+        assertTrue(!answer.containsKey("exceptionDetails"), () -> expression + " " + answer);
+        return ((Map<?, ?>) answer.get("result")).get("value");
+    }
+
+    /** Waits until an expression is true. */
+    void await(String expression) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        while (!Boolean.TRUE.equals(value(expression))) {
+            assertTrue(System.nanoTime() < deadlineNs, expression + " is not so: " + value("document.body.innerText"));
+            value("new Promise((resolve) => setTimeout(resolve, 50))");
+        }
+    }
+
+    /** Waits until the page shows a text. */
+    void awaitText(String text) throws IOException, InterruptedException {
+        await("document.body.innerText.includes(" + JsonWriter.quoted(text) + ")");
+    }
+
+    /** Presses a key, given its name and the text it produces (empty for none). */
+    void press(String key, String text) throws IOException, InterruptedException {
+        int code = key.equals("Tab") ? '\t' : key.equals("Enter") ? '\r' : 0;
+        ask(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyDown", "key", key, "text", text, "windowsVirtualKeyCode", code));
+        ask("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
+    }
+
+    /** Types into the focused element. */
+    void type(String text) throws IOException, InterruptedException {
+        ask("Input.insertText", Map.of("text", text));
+    }
+
+    /** Sets the viewport width and the light or dark colour scheme. */
+    void look(int width, boolean isDark) throws IOException, InterruptedException {
+        ask(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", width < 600));
+        ask(
+                "Emulation.setEmulatedMedia",
+                Map.of(
+                        "features",
+                        List.of(Map.of("name", "prefers-color-scheme", "value", isDark ? "dark" : "light"))));
+    }
+
+    /** Takes a screenshot for manual review. */
+    void photograph(Path file) throws IOException, InterruptedException {
+        Files.createDirectories(file.getParent());
+        Files.write(
+                file,
+                Base64.getDecoder()
+                        .decode(ask("Page.captureScreenshot", Map.of())
+                                .get("data")
+                                .toString()));
+    }
+
+    private static void end(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly()
+                .onExit()
+                .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    @Override
+    public void close() {
+        socket.abort();
+        end(process);
+    }
+}

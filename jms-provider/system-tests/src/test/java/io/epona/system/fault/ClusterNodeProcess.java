@@ -1,0 +1,190 @@
+package io.epona.system.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.cluster.ClusterMember;
+import io.epona.server.cli.EponaCli;
+import io.epona.testing.Ports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** One member of a cluster across the restarts of its process. All of its output goes to one log file. */
+final class ClusterNodeProcess {
+    private static final int EXIT_TIMEOUT_S = 60;
+    private static final int HTTP_TIMEOUT_MS = 2_000;
+
+    final int number;
+    final ClusterMember member;
+    final int clientPort = Ports.next();
+
+    /** Holds the data directory, and may be a file system of its own. */
+    final Path disk;
+
+    final Path data;
+    final Path log;
+
+    private final int httpPort = Ports.next();
+    private final Path config;
+    private List<String> java;
+    private long lastActionNs;
+
+    /** Null while the test keeps the node stopped. */
+    private volatile Process process;
+
+    /** @param directory of the cluster, with its {@code epona.conf} */
+    ClusterNodeProcess(int number, String host, Path directory) {
+        this.number = number;
+        member = new ClusterMember(host, memberPort());
+        disk = directory.resolve("disk" + number);
+        data = disk.resolve("data");
+        log = directory.resolve("node" + number + ".log");
+        config = directory.resolve("epona.conf");
+    }
+
+    private static int memberPort() {
+        int first = Ports.next();
+        for (int count = 1; count < ClusterMember.PORTS; count++) {
+            int port = Ports.next();
+            if (port != first + count) {
+                first = port;
+                count = 0;
+            }
+        }
+        return first;
+    }
+
+    /** Sets the command up to the main class, and with it the release, for the next start. */
+    void install(List<String> newJava) {
+        java = newJava;
+    }
+
+    void start() throws IOException {
+        List<String> command = new ArrayList<>(java);
+        command.addAll(List.of(EponaCli.class.getName(), "run", "--until-stdin-ends", "--log-level", "info"));
+        command.addAll(List.of("--config", config.toString(), "--data", data.toString()));
+        command.addAll(List.of("--port", Integer.toString(clientPort), "--http-port", Integer.toString(httpPort)));
+        command.addAll(List.of("--cluster-node", Integer.toString(number)));
+        note("start");
+        process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
+    }
+
+    /** Reports what the test does to this node, also in the node's log. */
+    void note(String action) throws IOException {
+        lastActionNs = System.nanoTime();
+        TimestampedOutput.print("  " + this + ": " + action);
+        Files.writeString(log, "=== " + action + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    /** When the test last did something to this node. */
+    long lastActionNs() {
+        return lastActionNs;
+    }
+
+    /** Sends SIGKILL to all of them, and then waits for their exit. */
+    static void kill(List<ClusterNodeProcess> nodes) throws IOException, InterruptedException {
+        nodes.forEach(ClusterNodeProcess::checkAlive);
+        nodes.forEach(node -> node.process.destroyForcibly());
+        for (ClusterNodeProcess node : nodes) {
+            node.awaitExit();
+            node.note("killed");
+        }
+    }
+
+    void kill() throws IOException, InterruptedException {
+        kill(List.of(this));
+    }
+
+    void terminate() throws IOException, InterruptedException {
+        checkAlive();
+        note("SIGTERM");
+        // The process's own method would also close its input, which is another reason to exit.
+        process.toHandle().destroy();
+        assertEquals(0, awaitExit(), "exit code after SIGTERM: " + this);
+    }
+
+    /** Waits for an exit that the test expects, and returns its code. */
+    int awaitExit() throws InterruptedException {
+        assertTrue(process.waitFor(EXIT_TIMEOUT_S, TimeUnit.SECONDS), "process does not exit: " + this);
+        int exitCode = process.exitValue();
+        process = null;
+        return exitCode;
+    }
+
+    void pause() throws IOException, InterruptedException {
+        signal("STOP");
+    }
+
+    void resume() throws IOException, InterruptedException {
+        signal("CONT");
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        checkAlive();
+        SystemCommands.run("kill", "-" + name, Long.toString(process.pid()));
+        note("SIG" + name);
+    }
+
+    /** Fails if the process has exited unexpectedly. */
+    void checkAlive() {
+        Process current = process;
+        if (current != null && !current.isAlive()) {
+            throw new AssertionError("process has exited by itself: " + this + " exitCode=" + current.exitValue());
+        }
+    }
+
+    /** Ends the process, if there is one, in whatever state it is. */
+    void destroy() {
+        Process current = process;
+        if (current != null) {
+            current.destroyForcibly().onExit().join();
+        }
+    }
+
+    /** The lines of its log, over all starts, that contain a text. */
+    List<String> logged(String text) {
+        try {
+            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.contains(text))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The body of a page of its HTTP port; empty unless the status is 200. */
+    Optional<String> get(String path) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection)
+                    URI.create("http://127.0.0.1:" + httpPort + path).toURL().openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(HTTP_TIMEOUT_MS);
+            connection.setReadTimeout(HTTP_TIMEOUT_MS);
+            try (InputStream body = connection.getInputStream()) {
+                return Optional.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "node " + number;
+    }
+}

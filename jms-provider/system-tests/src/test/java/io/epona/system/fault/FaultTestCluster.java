@@ -1,0 +1,72 @@
+package io.epona.system.fault;
+
+import io.epona.demo.LedgerLoad;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.system.model.ModelBroker;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+
+/** A running cluster with its clients, as faults see it. Used by one thread at a time. */
+final class FaultTestCluster {
+    final ProcessCluster cluster;
+    final LogFillingClient traffic;
+    final Path directory;
+    final int heartbeatTimeoutMs;
+
+    /** For the choices of the current fault. */
+    final Random random = new Random();
+
+    private LedgerLoad load;
+    private long confirmedCount;
+
+    FaultTestCluster(ProcessCluster cluster, Path directory, int heartbeatTimeoutMs) throws InterruptedException {
+        this.cluster = cluster;
+        this.directory = directory;
+        this.heartbeatTimeoutMs = heartbeatTimeoutMs;
+        traffic = new LogFillingClient(cluster.uri());
+        startLoad();
+    }
+
+    void startLoad() throws InterruptedException {
+        load = new LedgerLoad(new EponaConnectionFactory(cluster.uri()), ModelBroker.FOREIGN_PREFIX);
+    }
+
+    /** Checks the ledger, and returns how many messages it has had confirmed so far. */
+    long finishLoad() throws InterruptedException {
+        confirmedCount += load.finish();
+        return confirmedCount;
+    }
+
+    long takeLongestPauseMs() {
+        return load.takeLongestPauseMs();
+    }
+
+    /** Waits until new messages are confirmed and consumed, which takes a leader with a quorum. */
+    void awaitProgress() {
+        cluster.await("clients make progress", load.progress());
+    }
+
+    <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    ClusterNodeProcess leader() {
+        return cluster.leader();
+    }
+
+    ClusterNodeProcess follower() {
+        return pick(cluster.others(leader()));
+    }
+
+    /** Picks the leader as often as a follower. */
+    ClusterNodeProcess anyNode() {
+        ClusterNodeProcess follower = follower();
+        return random.nextBoolean() ? leader() : follower;
+    }
+
+    /** Keeps a fault active for longer than any node takes to detect it. */
+    void outlastTimeout() {
+        cluster.hold(heartbeatTimeoutMs + random.nextInt(heartbeatTimeoutMs / 2, heartbeatTimeoutMs));
+    }
+}

@@ -1,0 +1,53 @@
+package io.epona.system.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.server.cli.CliRun;
+import java.io.IOException;
+import java.util.List;
+
+/** Checks of the nodes' journals, with the tools that an operator has. */
+final class NodeJournalChecks {
+    private NodeJournalChecks() {}
+
+    static CliRun verify(ClusterNodeProcess node) {
+        return CliRun.run("", "journal", "verify", node.data.toString());
+    }
+
+    private static CliRun export(ClusterNodeProcess node) {
+        return CliRun.run("", "journal", "export", node.data.toString());
+    }
+
+    /** Sends a message, and waits until it is in every journal. That works with nodes of any release. */
+    static void awaitReplication(ProcessCluster cluster, LogFillingClient traffic) {
+        String text = traffic.keep();
+        for (ClusterNodeProcess node : cluster.nodes) {
+            cluster.await(
+                    node + " has the message " + text,
+                    () -> export(node).out().stream().anyMatch(line -> line.contains(text)));
+        }
+    }
+
+    /** Stops an idle cluster. All journals must verify, and hold the same messages. */
+    static void stopAndCompare(ProcessCluster cluster) throws IOException, InterruptedException {
+        cluster.awaitRejoin();
+        cluster.leader().terminate();
+        for (ClusterNodeProcess node : cluster.others(cluster.leader())) {
+            node.terminate();
+        }
+        List<String> expected = messages(cluster.leader());
+        for (ClusterNodeProcess node : cluster.nodes) {
+            CliRun verify = verify(node);
+            assertEquals(0, verify.exitCode(), () -> "journal is damaged: " + node + " " + verify);
+            assertTrue(expected.equals(messages(node)), "journals differ: " + node + " and " + cluster.leader());
+        }
+        cluster.checkLogs();
+    }
+
+    private static List<String> messages(ClusterNodeProcess node) {
+        CliRun export = export(node);
+        assertEquals(0, export.exitCode(), () -> "journal export fails: " + node + " " + export.err());
+        return export.out().stream().sorted().toList();
+    }
+}

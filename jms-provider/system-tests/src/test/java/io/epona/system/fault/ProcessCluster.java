@@ -1,0 +1,174 @@
+package io.epona.system.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.cluster.AeronAgreement;
+import io.epona.server.cli.CliRun;
+import io.epona.system.jvm.QuickJvm;
+import io.epona.system.model.ModelBroker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** Three node processes with small logs. Used by one thread at a time. */
+final class ProcessCluster implements AutoCloseable {
+    private static final int SIZE = 3;
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(90);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    /** No fault excuses these log lines. */
+    private static final List<String> BUGS =
+            List.of("audit failed:", "request failed:", "A task raised an exception", "Exception in thread \"");
+
+    final List<ClusterNodeProcess> nodes = new ArrayList<>();
+
+    private final Path directory;
+    private final Path memory;
+    private final boolean isIsolated;
+    private ClusterNodeProcess leader;
+
+    /** @param isIsolated whether this process has its own namespaces, so that each node gets an address and a disk */
+    ProcessCluster(Path directory, boolean isIsolated) throws IOException {
+        this.directory = directory;
+        this.isIsolated = isIsolated;
+        memory = Files.createTempDirectory(Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : directory, "epona");
+        for (int number = 0; number < SIZE; number++) {
+            ClusterNodeProcess node = new ClusterNodeProcess(number, isIsolated ? "127.0.0.1" + number : "127.0.0.1", directory);
+            Files.createDirectories(node.disk);
+            node.install(java(node, QuickJvm.options()));
+            nodes.add(node);
+        }
+    }
+
+    /** The command that runs a node's JVM. The options name the class path. */
+    List<String> java(ClusterNodeProcess node, List<String> options) {
+        List<String> command = new ArrayList<>(isIsolated ? Firewall.prefix(node) : List.of());
+        command.addAll(List.of(QuickJvm.JAVA, "-ea", "-Xmx512m", "-XX:+UseSerialGC"));
+        command.add("-Daeron.dir=" + memory.resolve("aeron"));
+        command.addAll(AeronAgreement.JVM_FLAGS);
+        command.addAll(options);
+        return command;
+    }
+
+    /** Starts all nodes for the first time. */
+    void start(int heartbeatTimeoutMs, boolean isTls) throws IOException {
+        List<String> settings = new ArrayList<>(List.of(
+                nodes.stream()
+                        .map(node -> node.member.host() + ":" + node.member.port())
+                        .collect(Collectors.joining(",", "cluster.members=", "")),
+                "cluster.heartbeatTimeoutMs=" + heartbeatTimeoutMs,
+                "cluster.logLength=67108864",
+                "journal.segmentLength=1048576",
+                "limits.transaction=2000",
+                "transactions.timeoutMs=86400000",
+                "resumeGraceMs=60000"));
+        if (isTls) {
+            settings.addAll(createCertificates());
+        }
+        Files.write(directory.resolve("epona.conf"), settings);
+        for (ClusterNodeProcess node : nodes) {
+            node.start();
+        }
+    }
+
+    private List<String> createCertificates() {
+        Path certificates = directory.resolve("certificates");
+        List<String> command =
+                new ArrayList<>(List.of("certificate", "create", "--directory", certificates.toString()));
+        nodes.forEach(node -> command.addAll(List.of("--host", node.member.host())));
+        CliRun created = CliRun.run("", command.toArray(String[]::new));
+        assertEquals(0, created.exitCode(), created::toString);
+        return List.of(
+                "cluster.tls.certificate=" + certificates.resolve("broker.pem"),
+                "cluster.tls.trust=" + certificates.resolve("authority.pem"));
+    }
+
+    List<Integer> ports() {
+        return nodes.stream().map(node -> node.clientPort).toList();
+    }
+
+    String uri() {
+        return ModelBroker.uri(ports());
+    }
+
+    /** The leader at the end of the last {@link #awaitRejoin}. */
+    ClusterNodeProcess leader() {
+        return leader;
+    }
+
+    List<ClusterNodeProcess> others(ClusterNodeProcess node) {
+        return nodes.stream().filter(other -> other != node).toList();
+    }
+
+    /** Fails at the deadline, or as soon as a node exits unexpectedly. */
+    void await(String what, BooleanSupplier condition) {
+        long startNs = System.nanoTime();
+        while (true) {
+            nodes.forEach(ClusterNodeProcess::checkAlive);
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            if (System.nanoTime() - startNs > TIMEOUT_NS) {
+                throw new AssertionError("timed out waiting until " + what + ": nodes=" + statuses());
+            }
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
+    }
+
+    /** Keeps a fault active for this long. */
+    void hold(long durationMs) {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
+        await("the fault is over", () -> System.nanoTime() - endNs >= 0);
+    }
+
+    /** Waits until all nodes are leader or follower in one term, and have what the leader had when they first were. */
+    void awaitRejoin() {
+        await("all nodes have rejoined", () -> isWhole(0));
+        long position = NodeStatus.of(leader).logPosition();
+        await("all nodes have caught up", () -> isWhole(position));
+    }
+
+    private boolean isWhole(long position) {
+        List<NodeStatus> statuses = statuses();
+        for (NodeStatus status : statuses) {
+            assertEquals("", status.alarm(), () -> "divergence alarm: nodes=" + statuses);
+        }
+        List<NodeStatus> leaders =
+                statuses.stream().filter(NodeStatus::isLeader).toList();
+        if (leaders.size() != 1) {
+            return false;
+        }
+        leader = nodes.get(statuses.indexOf(leaders.get(0)));
+        return statuses.stream()
+                .allMatch(status -> status.isInClusterOf(leaders.get(0)) && status.logPosition() >= position);
+    }
+
+    private List<NodeStatus> statuses() {
+        return nodes.stream().map(NodeStatus::of).toList();
+    }
+
+    /** How many lines of all logs contain a text. */
+    int countLogged(String text) {
+        return nodes.stream().mapToInt(node -> node.logged(text).size()).sum();
+    }
+
+    void checkLogs() {
+        for (ClusterNodeProcess node : nodes) {
+            BUGS.forEach(bug -> assertEquals(List.of(), node.logged(bug), node + " has logged a bug"));
+        }
+    }
+
+    /** Kills the nodes. Their logs and data stay. */
+    @Override
+    public void close() throws IOException {
+        nodes.forEach(ClusterNodeProcess::destroy);
+        SystemCommands.deleteTree(memory);
+    }
+}

@@ -1,0 +1,47 @@
+package io.epona.system.fault;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The system's programs, with which faults are injected. */
+final class SystemCommands {
+    private SystemCommands() {}
+
+    /** @throws IOException with the command's output if it fails */
+    static void run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("command failed: command=" + String.join(" ", command) + " output=" + output.strip());
+        }
+    }
+
+    /** Why a command fails; empty if it does not. */
+    static String obstacle(String... command) throws InterruptedException {
+        try {
+            run(command);
+            return "";
+        } catch (IOException e) {
+            return e.getMessage();
+        }
+    }
+
+    static void copyTree(Path from, Path to) throws IOException, InterruptedException {
+        run("cp", "-a", from.toString(), to.toString());
+    }
+
+    static void deleteTree(Path directory) throws IOException {
+        List<Path> paths;
+        try (Stream<Path> all = Files.walk(directory)) {
+            paths = all.sorted(Comparator.reverseOrder()).toList();
+        }
+        for (Path path : paths) {
+            Files.delete(path);
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.epona.journal;
+
+import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.disk.DiskFile;
+import io.epona.journal.segment.CheckpointFormat;
+import io.epona.journal.segment.RecoveredLog;
+import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.SetAsideFiles;
+import io.epona.journal.segment.SpareSegmentPool;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a log after a shutdown or a crash. If the scan rejects the log, it does so before any file is changed.
+ *
+ * <p>Everything after the last complete group is zeroed before appending resumes. Otherwise a later crash could tear
+ * the log exactly where old valid records continue, and resurrect them. In a recycled file, a torn tail cannot be
+ * distinguished from older content, so all of it is zeroed.
+ */
+final class JournalRecovery {
+    private static final Logger LOGGER = LoggerFactory.getLogger(JournalRecovery.class);
+    private static final int ZEROS_LENGTH = 128 * 1024;
+    /** The maximum size of the first segment, because startup waits until it is zero-filled. */
+    private static final int FIRST_LENGTH = 4 * 1024 * 1024;
+
+    private static final List<String> TEMPORARY_FILES = List.of(
+            SegmentReserve.PREPARED_FILE, NextSegmentPreparer.SPARSE_FILE, FsyncLatencyProbe.FILE, CheckpointFormat.TEMPORARY_FILE);
+
+    private final StorageDirectory disk;
+    private final JournalConfig config;
+    private final RecoveryHandler handler;
+    private final SetAsideFiles setAside;
+
+    JournalRecovery(StorageDirectory disk, JournalConfig config, RecoveryHandler handler) {
+        this.disk = disk;
+        this.config = config;
+        this.handler = handler;
+        setAside = new SetAsideFiles(disk);
+    }
+
+    RecoveredLog run() throws IOException, JournalOpenException {
+        SegmentListing listing = new SegmentListing(disk);
+        List<SegmentHeader> segments = listing.load();
+        if (segments.isEmpty()) {
+            clearFiles(listing, List.of());
+            return create();
+        }
+        long startNs = System.nanoTime();
+        CheckpointRecovery checkpoint = new CheckpointRecovery(disk, segments, handler);
+        RecoveryScan scan = checkpoint.read();
+        LOGGER.info(
+                "journal read: directory={} segments={} startPosition={} endPosition={} tookMs={}",
+                disk,
+                segments.size(),
+                checkpoint.startPosition(),
+                scan.endPosition(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+        if (checkpoint.isUnusable()) {
+            setAside.rename(CheckpointFormat.FILE);
+        }
+        List<SpareSegmentPool.Spare> spares =
+                SpareSegmentPool.find(disk, config.segmentLength(), segments.get(0).journalId());
+        clearFiles(listing, spares);
+        return truncateAndSync(segments, scan, spares);
+    }
+
+    private void clearFiles(SegmentListing listing, List<SpareSegmentPool.Spare> spares) throws IOException {
+        if (listing.headlessFile() != null) {
+            LOGGER.info("segment without header set aside: directory={} segment={}", disk, listing.headlessFile());
+            setAside.rename(listing.headlessFile());
+        }
+        if (listing.next() != null) {
+            clearNext(listing);
+        }
+        List<String> kept =
+                new ArrayList<>(spares.stream().map(SpareSegmentPool.Spare::name).toList());
+        if (isWhole(SegmentReserve.PREPARED_FILE)) {
+            kept.add(SegmentReserve.PREPARED_FILE);
+        }
+        for (String name : disk.list()) {
+            boolean isTemporary = TEMPORARY_FILES.contains(name) || SpareSegmentPool.isFileName(name);
+            if (isTemporary && !kept.contains(name)) {
+                disk.delete(name);
+            }
+        }
+    }
+
+    /**
+     * Removes a segment that had not started before anything is appended, or the log might continue there over the
+     * remains of an unsynced write. It is zero-filled and reused as a spare, since a full disk may have no space for
+     * another.
+     */
+    private void clearNext(SegmentListing listing) throws IOException {
+        String name = listing.next().fileName();
+        if (listing.holdsNextRecords()) {
+            LOGGER.info("segment that had not begun set aside: directory={} segment={}", disk, name);
+            setAside.rename(name);
+        } else {
+            disk.rename(name, SegmentReserve.PREPARED_FILE);
+        }
+    }
+
+    private boolean isWhole(String name) throws IOException {
+        if (!disk.list().contains(name)) {
+            return false;
+        }
+        try (DiskFile file = disk.openToRead(name)) {
+            return file.length() == config.segmentLength();
+        }
+    }
+
+    private RecoveredLog create() throws IOException {
+        int length = Math.min(FIRST_LENGTH, config.segmentLength());
+        SegmentHeader header = SegmentHeader.create(
+                new SecureRandom().nextLong(), 0, config.clock().millis(), length);
+        DiskFile file = NextSegmentPreparer.createSparseFile(disk, length);
+        try {
+            if (config.level() == DurabilityLevel.FSYNC) {
+                // Allocate the blocks, so that later fsyncs need not update metadata.
+                fill(file, 0, length);
+            }
+            NextSegmentPreparer.installAsSegment(disk, file, NextSegmentPreparer.SPARSE_FILE, header);
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+        LOGGER.info("journal created: directory={} segmentLength={}", disk, config.segmentLength());
+        return new RecoveredLog(List.of(header), file, header.firstRecordPosition(), false, List.of(), false);
+    }
+
+    private RecoveredLog truncateAndSync(List<SegmentHeader> segments, RecoveryScan scan, List<SpareSegmentPool.Spare> spares)
+            throws IOException {
+        // Newest first, so that a crash in between leaves no gap.
+        for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
+            String name = segments.get(index).fileName();
+            LOGGER.info("segment of an incomplete group set aside: directory={} segment={}", disk, name);
+            setAside.rename(name);
+        }
+        forceUnsynced(segments, scan.endSegment());
+        SegmentHeader last = segments.get(scan.endSegment());
+        DiskFile file = disk.open(last.fileName());
+        try {
+            clearTail(file, last, scan);
+            fill(file, file.length(), last.segmentLength());
+            // What the previous process wrote but did not sync is about to be reported as durable.
+            file.force();
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+        disk.sync();
+        LOGGER.info(
+                "journal recovered: directory={} segments={} endPosition={}",
+                disk,
+                scan.endSegment() + 1,
+                scan.endPosition());
+        return new RecoveredLog(
+                List.copyOf(segments.subList(0, scan.endSegment() + 1)),
+                file,
+                scan.endPosition(),
+                scan.endsWithCloseMarker(),
+                spares,
+                isWhole(SegmentReserve.PREPARED_FILE));
+    }
+
+    /**
+     * Syncs the finished segments that the previous process left unsynced, which are about to be reported as durable.
+     */
+    private void forceUnsynced(List<SegmentHeader> segments, int last) throws IOException {
+        long syncedPosition = segments.get(last).syncedPosition();
+        for (SegmentHeader segment : segments.subList(0, last)) {
+            if (segment.nextBasePosition() > syncedPosition) {
+                try (DiskFile file = disk.open(segment.fileName())) {
+                    file.force();
+                }
+            }
+        }
+    }
+
+    private void clearTail(DiskFile file, SegmentHeader segment, RecoveryScan scan) throws IOException {
+        long offset = scan.endPosition() - segment.basePosition();
+        long length = scan.tornEnd() - scan.endPosition();
+        if (length > 0) {
+            String copy = setAside.copy(file, segment.fileName(), offset, length);
+            LOGGER.info(
+                    "torn tail set aside: directory={} segment={} offset={} length={} copy={}",
+                    disk,
+                    segment.fileName(),
+                    offset,
+                    length,
+                    copy);
+        }
+        fill(file, offset, Math.max(scan.contentEnd(), scan.tornEnd()) - segment.basePosition());
+    }
+
+    private static void fill(DiskFile file, long from, long to) throws IOException {
+        ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
+        for (long offset = from; offset < to; offset += zeros.capacity()) {
+            file.write(offset, zeros.clear().limit((int) Math.min(zeros.capacity(), to - offset)));
+        }
+    }
+}

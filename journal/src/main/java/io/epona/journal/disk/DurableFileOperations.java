@@ -1,0 +1,113 @@
+package io.epona.journal.disk;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Directory operations that survive a power loss.
+ *
+ * <p>Syncing a file is not enough. Its name is stored in its directory, and the directory's name in the parent, so each
+ * must be synced too, and a file's content must be synced before it is renamed into place. Every file that Epona
+ * permanently creates, renames or replaces therefore goes through this class; locks and temporary files need not.
+ *
+ * <p>Thread-safe. Every method blocks until its change is durable.
+ */
+public final class DurableFileOperations {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DurableFileOperations.class);
+
+    private final Sync sync;
+
+    /** Syncs one directory. */
+    @FunctionalInterface
+    interface Sync {
+        void sync(Path directory) throws IOException;
+    }
+
+    /** Operates on the real file system. */
+    public DurableFileOperations() {
+        this(DurableFileOperations::force);
+    }
+
+    DurableFileOperations(Sync sync) {
+        this.sync = sync;
+    }
+
+    private static void force(Path directory) throws IOException {
+        // Windows opens no directories and logs their changes itself.
+        if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** Makes all changes to a directory's entries durable. */
+    public void sync(Path directory) throws IOException {
+        sync.sync(directory);
+    }
+
+    /**
+     * Creates a directory and any missing parents. An existing one may have just been created by a killed process or a
+     * script, so the whole path is synced, as far as this process can read the directories that it did not create.
+     */
+    public void create(Path directory) throws IOException {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        Path found = existing.toRealPath();
+        Files.createDirectories(directory);
+        for (Path at = directory.toRealPath().getParent(); at != null; at = at.getParent()) {
+            try {
+                sync.sync(at);
+            } catch (IOException e) {
+                if (at.startsWith(found)) {
+                    throw e;
+                }
+                LOGGER.info("cannot sync a parent directory: directory={} cause={}", at, e.toString());
+                return;
+            }
+        }
+    }
+
+    /** Makes a directory and all its content durable. */
+    public void syncAll(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path each : all.toList()) {
+                if (Files.isDirectory(each)) {
+                    sync(each);
+                } else {
+                    forceFile(each);
+                }
+            }
+        }
+    }
+
+    private static void forceFile(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
+    /** Atomically replaces a file with a finished one: a crash leaves either the old or the new content. */
+    public void replace(Path draft, Path target) throws IOException {
+        forceFile(draft);
+        Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        sync.sync(target.toAbsolutePath().getParent());
+    }
+
+    /** Durably renames a directory, whose files are already durable, within its parent. */
+    public void rename(Path from, Path to) throws IOException {
+        sync.sync(from);
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync.sync(to.toAbsolutePath().getParent());
+    }
+}

@@ -1,0 +1,121 @@
+package io.epona.perf.cli;
+
+import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.perf.provider.ProviderPreset;
+import io.epona.perf.provider.ProviderPresets;
+import io.epona.perf.provider.ProviderException;
+import io.epona.perf.provider.BenchmarkTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Command-line options that select the provider and broker to measure. */
+final class BenchmarkTargetOptions {
+    @Option(
+            names = "--provider",
+            paramLabel = "NAME",
+            description = "A built-in provider; see `perf providers` (default: epona). Without --url, its"
+                    + " broker is started for the run in a separate process.")
+    private String provider;
+
+    @Option(names = "--url", paramLabel = "URL", description = "URL of a running broker.")
+    private String url;
+
+    @Option(
+            names = "--factory",
+            paramLabel = "CLASS",
+            description = "ConnectionFactory class of any provider; with --lookup, its initial context factory class.")
+    private String factory;
+
+    @Option(names = "--lookup", paramLabel = "NAME", description = "The ConnectionFactory's name in JNDI.")
+    private String lookup;
+
+    @Option(
+            names = "--jars",
+            paramLabel = "PATH",
+            description = "Class path for --factory: a jar or a directory of jars; may be repeated.")
+    private List<Path> jars = new ArrayList<>();
+
+    @Option(
+            names = "--property",
+            paramLabel = "NAME=VALUE",
+            description = "A property of the factory or of the JNDI environment; may be repeated.")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "A broker setting, as in the configuration file; may be repeated. Only for Epona without --url.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Data directory for a broker that the harness starts (default: the temporary directory).")
+    private Path data = Path.of(System.getProperty("java.io.tmpdir"));
+
+    BenchmarkTarget open() throws PerfCommandException, ProviderException, IOException {
+        return open(Map.of());
+    }
+
+    /** @param needed broker settings that the command requires; the harness must then start the broker itself */
+    BenchmarkTarget open(Map<String, String> needed) throws PerfCommandException, ProviderException, IOException {
+        if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE,
+                    "broker settings require a broker started by the harness: leave out --url and --factory",
+                    null);
+        }
+        if (factory != null) {
+            if (provider != null) {
+                throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
+            }
+            return BenchmarkTarget.connect(factory, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
+        }
+        ProviderPreset preset = preset();
+        if (url == null && preset.isStartable()) {
+            if (!properties.isEmpty()) {
+                throw new PerfCommandException(PerfExitCode.USAGE, "--property needs --url or --factory", null);
+            }
+            Map<String, String> all = new LinkedHashMap<>(needed);
+            all.putAll(settings);
+            return BenchmarkTarget.start(preset.with(all), data);
+        }
+        ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
+        Map<String, String> all = new LinkedHashMap<>(spec.properties());
+        all.putAll(properties);
+        return BenchmarkTarget.connect(preset, new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
+    }
+
+    ProviderPreset preset() throws ProviderException {
+        return ProviderPresets.named(provider == null ? "epona" : provider);
+    }
+
+    /** The data directory of a broker that the harness starts. */
+    Path data() {
+        return data;
+    }
+
+    private List<Path> files() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path path : jars) {
+            if (Files.isDirectory(path)) {
+                try (Stream<Path> list = Files.list(path)) {
+                    list.filter(file -> file.toString().endsWith(".jar"))
+                            .sorted()
+                            .forEach(files::add);
+                }
+            } else {
+                files.add(path);
+            }
+        }
+        return files;
+    }
+}

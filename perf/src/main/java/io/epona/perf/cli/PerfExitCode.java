@@ -1,0 +1,16 @@
+package io.epona.perf.cli;
+
+/** Exit codes of the commands. */
+final class PerfExitCode {
+    static final int DONE = 0;
+    static final int FAILED = 1;
+    static final int USAGE = 2;
+
+    /** A message was lost, duplicated, reordered or corrupted, or a producer or consumer failed. */
+    static final int NOT_VERIFIED = 3;
+
+    /** The run did not reach its target rate. */
+    static final int MISSED_RATE = 4;
+
+    private PerfExitCode() {}
+}

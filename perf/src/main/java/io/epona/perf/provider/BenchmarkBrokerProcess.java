@@ -1,0 +1,246 @@
+package io.epona.perf.provider;
+
+import io.epona.perf.machine.ProcessUsage;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A broker that runs as a child process, or as one per cluster node. The children exit with this process. Not
+ * thread-safe.
+ */
+public final class BenchmarkBrokerProcess implements AutoCloseable {
+    private static final long START_LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long STOP_LIMIT_S = 20;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int CONNECT_LIMIT_MS = 1_000;
+    private static final int LOG_LINES = 5;
+
+    /** Log lines reported for a crashed broker; enough to include the cause. */
+    private static final int FAILURE_LINES = 60;
+
+    private static final int KILLED = 137;
+
+    private final ProviderPreset preset;
+    private final BrokerLaunchSpec launch;
+    private final Path directory;
+    private final int port;
+    private final List<Process> nodes = new ArrayList<>();
+    private final ConnectionFactorySpec factory;
+    private double readyMs;
+
+    private BenchmarkBrokerProcess(ProviderPreset preset, BrokerLaunchSpec launch, Path directory, int port, ConnectionFactorySpec factory) {
+        this.preset = preset;
+        this.launch = launch;
+        this.directory = directory;
+        this.port = port;
+        this.factory = factory;
+    }
+
+    /**
+     * Starts an empty broker and waits until a client can connect.
+     *
+     * @param directory an empty data directory
+     * @throws ProviderException with the tail of the broker's output, if it does not start
+     */
+    public static BenchmarkBrokerProcess start(ProviderPreset preset, Path directory) throws ProviderException, IOException {
+        int port = FreePortRangeFinder.find(preset.portCount());
+        BrokerLaunchSpec launch = preset.launch(directory, port);
+        // Create the factory first, so that the startup time excludes loading the client.
+        ConnectionFactorySpec factory = preset.factory(preset.url(port));
+        ConnectionFactory connections = factory.create();
+        long startNs = System.nanoTime();
+        BenchmarkBrokerProcess broker = new BenchmarkBrokerProcess(preset, launch, directory, port, factory);
+        try {
+            for (int node = 0; node < launch.commands().size(); node++) {
+                broker.nodes.add(broker.startNode(node));
+            }
+            broker.awaitPort(startNs + START_LIMIT_NS);
+            broker.awaitConnection(connections, startNs + START_LIMIT_NS);
+            broker.readyMs = (System.nanoTime() - startNs) / 1e6;
+            while (!broker.isInSync()) {
+                broker.pause(startNs + START_LIMIT_NS, null);
+            }
+            return broker;
+        } catch (ProviderException | IOException | RuntimeException e) {
+            broker.stop();
+            throw e;
+        }
+    }
+
+    private Process startNode(int node) throws IOException {
+        return new ProcessBuilder(launch.commands().get(node))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
+                .start();
+    }
+
+    private Path log(int node) {
+        return directory.resolve("broker" + node + ".log");
+    }
+
+    private void awaitPort(long limitNs) throws ProviderException {
+        while (leaderIndex() < 0) {
+            pause(limitNs, null);
+        }
+    }
+
+    /** The node that accepts clients, or -1 if none does. */
+    private int leaderIndex() {
+        for (int node = 0; node < nodes.size(); node++) {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + node), CONNECT_LIMIT_MS);
+                return node;
+            } catch (IOException e) {
+                // Try the next node.
+            }
+        }
+        return -1;
+    }
+
+    private boolean isInSync() throws IOException {
+        for (int node = 0; node < nodes.size(); node++) {
+            if (Files.readString(log(node)).contains(launch.readyText())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The number of broker processes. */
+    public int nodeCount() {
+        return nodes.size();
+    }
+
+    /**
+     * Kills the node that accepts clients.
+     *
+     * @return its index, or -1 if there was none
+     */
+    public int killLeader() {
+        int node = leaderIndex();
+        if (node >= 0) {
+            nodes.get(node).destroyForcibly();
+        }
+        return node;
+    }
+
+    /** Restarts a killed node. */
+    public void restartNode(int node) throws IOException {
+        nodes.set(node, startNode(node));
+    }
+
+    private void awaitConnection(ConnectionFactory connections, long limitNs) throws ProviderException {
+        while (true) {
+            try {
+                Connection connection = connections.createConnection();
+                connection.start();
+                connection.close();
+                return;
+            } catch (JMSException e) {
+                pause(limitNs, e);
+            }
+        }
+    }
+
+    private void pause(long limitNs, Exception last) throws ProviderException {
+        boolean isAlive = nodes.stream().allMatch(Process::isAlive);
+        if (!isAlive || System.nanoTime() - limitNs >= 0) {
+            throw new ProviderException(
+                    "broker did not start: provider=" + preset.name() + " alive=" + isAlive + " last=" + last
+                            + " output=" + lastOutput(LOG_LINES, " | "),
+                    last);
+        }
+        LockSupport.parkNanos(POLL_NS);
+    }
+
+    private String lastOutput(int limit, String separator) {
+        List<String> last = new ArrayList<>();
+        try {
+            for (int node = 0; node < nodes.size(); node++) {
+                List<String> lines = Files.readAllLines(log(node));
+                last.addAll(lines.subList(Math.max(0, lines.size() - limit), lines.size()));
+            }
+            return String.join(separator, last);
+        } catch (IOException e) {
+            return "not readable: " + e.getMessage();
+        }
+    }
+
+    /** Milliseconds from the start of the process until a client had connected. */
+    public double readyMs() {
+        return readyMs;
+    }
+
+    /** The process id of the broker, or of its first node. */
+    public long pid() {
+        return nodes.get(0).pid();
+    }
+
+    /** The specification of a connection factory for this broker. */
+    public ConnectionFactorySpec factory() {
+        return factory;
+    }
+
+    /** The total resource usage of all nodes so far. */
+    public ProcessUsage usage() throws IOException {
+        ProcessUsage sum = new ProcessUsage(System.nanoTime(), 0, 0);
+        for (Process node : nodes) {
+            ProcessUsage usage = ProcessUsage.of(node.pid());
+            sum = new ProcessUsage(
+                    usage.atNs(), sum.cpuNs() + usage.cpuNs(), sum.residentBytes() + usage.residentBytes());
+        }
+        return sum;
+    }
+
+    /** Describes the broker for the result file. */
+    public Map<String, Object> describe() {
+        Map<String, Object> map = new LinkedHashMap<>(factory.describe());
+        map.put("preset", preset.name());
+        map.put("description", preset.description());
+        map.put("settings", launch.settings());
+        return map;
+    }
+
+    /**
+     * Stops the broker and waits for its processes to exit.
+     *
+     * @throws IllegalStateException with the tail of the broker's output, if it had exited unexpectedly
+     */
+    @Override
+    public void close() {
+        boolean hasFailed = nodes.stream().anyMatch(node -> !node.isAlive() && node.exitValue() != KILLED);
+        stop();
+        if (hasFailed) {
+            throw new IllegalStateException("broker exited unexpectedly: provider=" + preset.name() + " output="
+                    + lastOutput(FAILURE_LINES, System.lineSeparator()));
+        }
+    }
+
+    private void stop() {
+        // Use the handle, because Process.destroy() also closes the streams.
+        nodes.forEach(node -> node.toHandle().destroy());
+        try {
+            for (Process node : nodes) {
+                if (!node.waitFor(STOP_LIMIT_S, TimeUnit.SECONDS)) {
+                    node.destroyForcibly().waitFor();
+                }
+            }
+        } catch (InterruptedException e) {
+            nodes.forEach(Process::destroyForcibly);
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.epona.perf.provider;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The broker under test: either started by the harness or already running. */
+public final class BenchmarkTarget implements AutoCloseable {
+    private final String name;
+    private final ConnectionFactorySpec factory;
+    private final ProviderPreset preset;
+    private final Map<String, Object> description;
+    private final BenchmarkBrokerProcess broker;
+    private final Path directory;
+    private boolean hasEnded;
+
+    private BenchmarkTarget(
+            String name,
+            ConnectionFactorySpec factory,
+            ProviderPreset preset,
+            Map<String, Object> description,
+            BenchmarkBrokerProcess broker,
+            Path directory) {
+        this.name = name;
+        this.factory = factory;
+        this.preset = preset;
+        this.description = description;
+        this.broker = broker;
+        this.directory = directory;
+    }
+
+    /**
+     * Starts the preset's broker in a new directory. {@link #close}, or a graceful shutdown of this JVM, stops the
+     * broker and deletes the directory.
+     *
+     * @param parent the parent of the new directory
+     */
+    public static BenchmarkTarget start(ProviderPreset preset, Path parent) throws ProviderException, IOException {
+        Files.createDirectories(parent);
+        Path directory = Files.createTempDirectory(parent, "perf-" + preset.name() + "-");
+        BenchmarkBrokerProcess broker = null;
+        BenchmarkTarget target = null;
+        try {
+            broker = BenchmarkBrokerProcess.start(preset, directory);
+            target = new BenchmarkTarget(preset.name(), broker.factory(), preset, broker.describe(), broker, directory);
+            Runtime.getRuntime().addShutdownHook(new Thread(target::close, "perf-broker-end"));
+            return target;
+        } finally {
+            if (target == null) {
+                if (broker != null) {
+                    broker.close();
+                }
+                delete(directory);
+            }
+        }
+    }
+
+    /** Targets a running broker that matches a preset. */
+    public static BenchmarkTarget connect(ProviderPreset preset, ConnectionFactorySpec spec) {
+        return connect(preset.name(), preset, spec);
+    }
+
+    /** Targets any running broker. */
+    public static BenchmarkTarget connect(String name, ConnectionFactorySpec spec) {
+        return connect(name, null, spec);
+    }
+
+    private static BenchmarkTarget connect(String name, ProviderPreset preset, ConnectionFactorySpec spec) {
+        Map<String, Object> description = new LinkedHashMap<>(spec.describe());
+        description.put("preset", name);
+        return new BenchmarkTarget(name, spec, preset, description, null, null);
+    }
+
+    /** The name used in results. */
+    public String name() {
+        return name;
+    }
+
+    /**
+     * Loads the client.
+     *
+     * @param isXa whether to create XA connections
+     * @throws ProviderException if the client or its factory is not available
+     */
+    public JmsConnectionSupplier connector(boolean isXa) throws ProviderException {
+        if (!isXa) {
+            return factory.create()::createConnection;
+        }
+        ConnectionFactorySpec xaFactory = preset == null ? factory : factory.withClass(preset.xaFactoryClass());
+        return xaFactory.createXa()::createXAConnection;
+    }
+
+    /**
+     * Loads the client with an additional Epona URL option.
+     *
+     * @throws ProviderException as {@link #connector(boolean)}
+     */
+    public JmsConnectionSupplier connector(String option) throws ProviderException {
+        String url = factory.url() + (factory.url().contains("?") ? "&" : "?") + option;
+        return factory.withUrl(url).create()::createConnection;
+    }
+
+    /**
+     * Returns a connector whose connections can be cut.
+     *
+     * @throws ProviderException if the URL has no host and port
+     */
+    public ProxiedConnections proxiedConnections() throws ProviderException {
+        return new ProxiedConnections(factory);
+    }
+
+    /** Describes the target for the result file. */
+    public Map<String, Object> describe() {
+        return description;
+    }
+
+    /** The broker process, if the harness started it. */
+    public Optional<BenchmarkBrokerProcess> broker() {
+        return Optional.ofNullable(broker);
+    }
+
+    @Override
+    public synchronized void close() {
+        if (broker != null && !hasEnded) {
+            hasEnded = true;
+            try {
+                broker.close();
+            } finally {
+                delete(directory);
+            }
+        }
+    }
+
+    private static void delete(Path directory) {
+        try (Stream<Path> walk = Files.walk(directory)) {
+            for (Path path : walk.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete broker directory: directory=" + directory, e);
+        }
+    }
+}

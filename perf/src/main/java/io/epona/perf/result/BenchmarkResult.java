@@ -1,0 +1,101 @@
+package io.epona.perf.result;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The result of one run, with everything needed to reproduce it.
+ *
+ * @param label the name in tables and plots
+ * @param startedAt start time in UTC
+ * @param arguments the command line
+ * @param provider the provider's jars, broker settings and address
+ * @param workload the workload settings
+ * @param machine the machine description
+ * @param rates messages per second
+ * @param sends send latencies
+ * @param deliveries end-to-end latencies
+ * @param verification whether every message arrived once and in order
+ * @param broker the broker's resource usage, if the harness started it
+ */
+public record BenchmarkResult(
+        String label,
+        String startedAt,
+        List<String> arguments,
+        Map<String, Object> provider,
+        Map<String, Object> workload,
+        Map<String, Object> machine,
+        MeasuredRates rates,
+        LatencySummary sends,
+        LatencySummary deliveries,
+        VerificationResult verification,
+        Map<String, Object> broker) {
+    private static final String FORMAT = "epona-perf-run/1";
+
+    /** Whether the figures may be quoted. */
+    public boolean isQuotable() {
+        return verification.isGood() && !rates.isMissed();
+    }
+
+    /** A short table label for why the figures must not be quoted; empty if they may. */
+    public String mark() {
+        if (!verification.isGood()) {
+            return "NOT VERIFIED";
+        }
+        return rates.isMissed() ? "MISSED RATE" : "";
+    }
+
+    /** Returns the result as a JSON object. */
+    public Map<String, Object> toMap() {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("format", FORMAT);
+        map.put("label", label);
+        map.put("startedAt", startedAt);
+        map.put("arguments", arguments);
+        map.put("quotable", isQuotable());
+        map.put("rates", rates.toMap());
+        map.put("sendLatency", sends.toMap());
+        map.put("endToEndLatency", deliveries.toMap());
+        map.put("verification", verification.toMap());
+        map.put("workload", workload);
+        map.put("provider", provider);
+        map.put("broker", broker);
+        map.put("machine", machine);
+        return map;
+    }
+
+    /** @throws IllegalArgumentException if the object is not a result of this harness */
+    public static BenchmarkResult of(ResultFieldReader fields) {
+        if (!FORMAT.equals(fields.text("format"))) {
+            throw new IllegalArgumentException(
+                    "not a result of this harness: format=" + fields.text("format") + " expected=" + FORMAT);
+        }
+        return new BenchmarkResult(
+                fields.text("label"),
+                fields.text("startedAt"),
+                fields.texts("arguments"),
+                fields.object("provider").map(),
+                fields.object("workload").map(),
+                fields.object("machine").map(),
+                MeasuredRates.of(fields.object("rates")),
+                LatencySummary.of(fields.object("sendLatency")),
+                LatencySummary.of(fields.object("endToEndLatency")),
+                VerificationResult.of(fields.object("verification")),
+                fields.object("broker").map());
+    }
+
+    /** Reads a file that {@link #writeTo} wrote. */
+    public static BenchmarkResult read(Path file) throws IOException {
+        return of(new ResultFieldReader(file.toString(), ResultJson.readFile(file)));
+    }
+
+    /** Writes the result file, creating its parent directories. */
+    public void writeTo(Path file) throws IOException {
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        Files.writeString(file, ResultJson.write(toMap()));
+    }
+}

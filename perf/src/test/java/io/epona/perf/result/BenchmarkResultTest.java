@@ -1,0 +1,67 @@
+package io.epona.perf.result;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BenchmarkResultTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldReadWhatItWrote() throws Exception {
+        BenchmarkResult result = SampleResults.of("a \"quoted\" label, µs", 1234.5, 100_000, 2_000_000);
+        Path file = directory.resolve("new/result.json");
+
+        result.writeTo(file);
+
+        assertEquals(result, BenchmarkResult.read(file));
+        assertEquals(2, BenchmarkResult.read(file).sends().histogram().getTotalCount());
+    }
+
+    @Test
+    void shouldRejectOtherFiles() {
+        assertThrows(
+                IllegalArgumentException.class, () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "other/1"))));
+        IllegalArgumentException e = assertThrows(
+                IllegalArgumentException.class,
+                () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "epona-perf-run/1"))));
+        assertTrue(e.getMessage().contains("x.json.label"), e.getMessage());
+        assertThrows(IllegalArgumentException.class, () -> ResultJson.readObject("x.json", "{\"a\":"));
+        assertThrows(IllegalArgumentException.class, () -> ResultJson.readObject("x.json", "[1]"));
+        assertThrows(IllegalArgumentException.class, () -> ResultJson.readObject("x.json", ""));
+    }
+
+    @Test
+    void shouldMissARateByMoreThanAHundredth() {
+        assertFalse(new MeasuredRates(1000, 990, 0, 0, 1).isMissed());
+        assertTrue(new MeasuredRates(1000, 989, 0, 0, 1).isMissed());
+        assertFalse(new MeasuredRates(0, 1, 0, 0, 1).isMissed());
+    }
+
+    @Test
+    void shouldNotQuoteWhatWasMissedOrNotVerified() {
+        BenchmarkResult missed = SampleResults.of("missed", new MeasuredRates(1000, 10, 10, 0, 1), 1);
+
+        assertFalse(missed.isQuotable());
+        assertEquals("MISSED RATE", missed.mark());
+        assertTrue(SampleResults.of("good", 10, 1).isQuotable());
+    }
+
+    @Test
+    void shouldDescribeTheError() {
+        VerificationResult bad =
+                new VerificationResult(10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
+
+        assertFalse(bad.isGood());
+        assertTrue(bad.text().contains("lost=1"), bad.text());
+        assertTrue(bad.text().contains("sequence=3; x"), bad.text());
+    }
+}

@@ -1,0 +1,44 @@
+package io.epona.testing.driver;
+
+/**
+ * A message as its producer sends it.
+ *
+ * @param id unique; it travels as the property {@value #ID}
+ * @param deliveryTimeMs 0 for no delay
+ * @param expirationMs 0 for never
+ */
+public record ModelMessage(
+        String id,
+        DestinationAddress destination,
+        boolean isPersistent,
+        int priority,
+        long deliveryTimeMs,
+        long expirationMs,
+        ModelMessageProperties labels,
+        SeededBody body) {
+    public static final String ID = "id";
+    public static final int DEFAULT_PRIORITY = 4;
+
+    /** Whether a restart may lose it, wherever it is. */
+    public boolean isVolatile() {
+        return !isPersistent || destination.isTemporary();
+    }
+
+    public ModelMessage asPersistent() {
+        return new ModelMessage(id, destination, true, priority, deliveryTimeMs, expirationMs, labels, body);
+    }
+
+    /** The same message in another queue. */
+    public ModelMessage movedTo(DestinationAddress queue, long newExpirationMs) {
+        return new ModelMessage(id, queue, isPersistent, priority, deliveryTimeMs, newExpirationMs, labels, body);
+    }
+
+    @Override
+    public String toString() {
+        return id + "(" + destination + (isPersistent ? "" : " nonPersistent")
+                + (priority == DEFAULT_PRIORITY ? "" : " priority=" + priority)
+                + (deliveryTimeMs == 0 ? "" : " deliveryTimeMs=" + deliveryTimeMs)
+                + (expirationMs == 0 ? "" : " expirationMs=" + expirationMs)
+                + (labels.equals(ModelMessageProperties.NONE) ? "" : " " + labels) + " length=" + body.length() + ")";
+    }
+}

@@ -1,0 +1,41 @@
+package io.epona.testing.driver;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The properties that a producer sets.
+ *
+ * @param group {@code JMSXGroupID}; null for none
+ * @param key the property {@value #KEY}, for last-value queues; null for none
+ * @param color the property {@value #COLOR}, for selectors; empty for none
+ */
+public record ModelMessageProperties(String group, String key, String color) {
+    public static final String GROUP = "JMSXGroupID";
+    public static final String KEY = "symbol";
+    public static final String COLOR = "color";
+    public static final ModelMessageProperties NONE = new ModelMessageProperties(null, null, "");
+
+    public static ModelMessageProperties of(Map<String, String> properties) {
+        return new ModelMessageProperties(properties.get(GROUP), properties.get(KEY), properties.getOrDefault(COLOR, ""));
+    }
+
+    public Map<String, String> properties() {
+        Map<String, String> properties = new TreeMap<>();
+        if (group != null) {
+            properties.put(GROUP, group);
+        }
+        if (key != null) {
+            properties.put(KEY, key);
+        }
+        if (!color.isEmpty()) {
+            properties.put(COLOR, color);
+        }
+        return properties;
+    }
+
+    @Override
+    public String toString() {
+        return properties().toString();
+    }
+}

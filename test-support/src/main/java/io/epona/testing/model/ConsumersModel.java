@@ -1,0 +1,170 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.SessionId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The consumers of all clients, and the subscriptions that they create. */
+public final class ConsumersModel {
+    private final TopologyModel topology;
+    private final MessageLifecycleModel lifecycle;
+    private final Map<Integer, ModelConsumer> byId = new LinkedHashMap<>();
+
+    ConsumersModel(TopologyModel topology, MessageLifecycleModel lifecycle) {
+        this.topology = topology;
+        this.lifecycle = lifecycle;
+    }
+
+    /** The open ones, and the closed ones that hold messages. */
+    public List<ModelConsumer> all() {
+        byId.values().removeIf(consumer -> consumer.isClosed && consumer.held.isEmpty());
+        return List.copyOf(byId.values());
+    }
+
+    public List<ModelConsumer> of(SessionId session) {
+        return all().stream().filter(each -> each.session().equals(session)).toList();
+    }
+
+    public List<ModelConsumer> ofClient(int client) {
+        return all().stream().filter(each -> each.session().client() == client).toList();
+    }
+
+    /** Null if it is closed and holds nothing. */
+    public ModelConsumer get(int id) {
+        return byId.get(id);
+    }
+
+    /** The source that the consumer would join; null if it would create a subscription or be rejected. */
+    public ModelQueue existingSource(ConsumerSpec spec) {
+        if (!spec.destination().isTopic()) {
+            ModelDestination queue = topology.find(spec.destination());
+            return queue == null ? null : queue.queue;
+        }
+        ModelQueue named = named(spec);
+        return named != null && hasTerms(named, spec) ? named : null;
+    }
+
+    private ModelQueue named(ConsumerSpec spec) {
+        if (spec.kind().isDurable()) {
+            return topology.durableSubscription(spec.session().client(), spec.subscription());
+        }
+        String key = ModelQueue.keyOf(spec.session().client(), spec.subscription());
+        return topology.subscriptions.stream()
+                .filter(each -> spec.kind().isShared()
+                        && each.terms.kind() == spec.kind()
+                        && each.key().equals(key))
+                .findAny()
+                .orElse(null);
+    }
+
+    private static boolean hasTerms(ModelQueue subscription, ConsumerSpec spec) {
+        return subscription.terms.kind() == spec.kind()
+                && subscription.address.equals(spec.destination())
+                && subscription.terms.selector() == spec.selector()
+                && subscription.terms.isNoLocal() == spec.isNoLocal();
+    }
+
+    public boolean canOpen(ConsumerSpec spec) {
+        ModelQueue named = spec.destination().isTopic() ? named(spec) : null;
+        if (named == null) {
+            return topology.isUsable(spec.destination());
+        } else if (hasTerms(named, spec)) {
+            return spec.kind().isShared() || named.consumers.isEmpty();
+        }
+        return named.terms.kind() == spec.kind() && named.isIdle() && topology.isUsable(spec.destination());
+    }
+
+    /** Whether the consumer would be rejected although its topic is missing, which the broker may create first. */
+    public boolean createsTopicInVain(ConsumerSpec spec) {
+        return !canOpen(spec) && topology.find(spec.destination()) == null && topology.isUsable(spec.destination());
+    }
+
+    /** A durable subscription with different settings is replaced. */
+    ModelConsumer open(ConsumerSpec spec, ModelConnectionId sender) {
+        topology.create(spec.destination());
+        ModelQueue source = existingSource(spec);
+        if (source == null) {
+            if (named(spec) != null) {
+                topology.remove(named(spec));
+            }
+            source = new ModelQueue(spec.destination(), spec, sender.connection());
+            topology.add(source);
+        }
+        updateExclusivity(source);
+        ModelConsumer consumer = new ModelConsumer(spec, source);
+        source.consumers.add(consumer);
+        byId.put(spec.id(), consumer);
+        return consumer;
+    }
+
+    void updateExclusivity(ModelQueue source) {
+        ModelQueue.Exclusivity wanted =
+                "true".equals(topology.policy(source.address).text("exclusive"))
+                        ? ModelQueue.Exclusivity.ON
+                        : ModelQueue.Exclusivity.OFF;
+        source.exclusivity = source.isIdle() || source.exclusivity == wanted ? wanted : ModelQueue.Exclusivity.UNSETTLED;
+    }
+
+    /** A subscription that is not durable ends with its last consumer. */
+    public void close(ModelConsumer consumer, List<ModelMessageCopy> seen) {
+        if (consumer.isClosed) {
+            return;
+        }
+        ModelQueue source = consumer.source;
+        consumer.isClosed = true;
+        consumer.credit = 0;
+        source.consumers.remove(consumer);
+        consumer.held().stream().filter(copy -> !seen.contains(copy)).forEach(this::giveBack);
+        if (source.terms != null && !source.isDurable() && source.consumers.isEmpty()) {
+            source.inDeliveryOrder().stream()
+                    .filter(copy -> copy.holder != null)
+                    .forEach(this::giveBack);
+            topology.remove(source);
+        }
+    }
+
+    /** Requeues a message that the application has not seen. */
+    public void giveBack(ModelMessageCopy copy) {
+        lifecycle.requeue(copy, MessageLifecycleModel.Return.UNSEEN);
+    }
+
+    /** Moves messages to a new, closed consumer of another session. */
+    public void load(List<ModelMessageCopy> copies, List<ObservedDelivery> renamed, SessionId session) {
+        ModelConsumer from = copies.get(0).holder;
+        ConsumerSpec spec = new ConsumerSpec(
+                renamed.get(0).consumer(),
+                session,
+                from.spec.destination(),
+                from.spec.selector(),
+                from.spec.kind(),
+                from.spec.subscription(),
+                from.spec.isNoLocal(),
+                0,
+                ConsumerSpec.NOW);
+        ModelConsumer loaded = new ModelConsumer(spec, from.source);
+        loaded.isClosed = true;
+        byId.put(spec.id(), loaded);
+        for (int i = 0; i < copies.size(); i++) {
+            ModelMessageCopy copy = copies.get(i);
+            copy.release(ModelMessageCopy.State.DELIVERED);
+            copy.holder = loaded;
+            copy.delivery = renamed.get(i);
+            loaded.held.add(copy);
+        }
+    }
+
+    /**
+     * Closes the consumer of a client whose state the broker has discarded. Only the first message was certainly seen.
+     */
+    void giveUp(ModelConsumer consumer) {
+        close(consumer, consumer.held());
+        MessageLifecycleModel.Return reason = MessageLifecycleModel.Return.SEEN;
+        for (ModelMessageCopy copy : consumer.held()) {
+            lifecycle.requeue(copy, reason);
+            reason = MessageLifecycleModel.Return.PERHAPS_SEEN;
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.DestinationAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Models requeueing, delayed delivery, and the ways in which a message leaves its queue without being consumed. */
+final class MessageLifecycleModel {
+    private final TopologyModel topology;
+    /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
+    private final Set<ModelQueue> keyedArrivals = new HashSet<>();
+
+    private final Set<ModelQueue> keyedDepartures = new HashSet<>();
+    private final Set<ModelQueue> expiries = new HashSet<>();
+
+    MessageLifecycleModel(TopologyModel topology) {
+        this.topology = topology;
+    }
+
+    /** Why a delivered message is requeued. */
+    enum Return {
+        UNSEEN,
+        SEEN,
+        /** Its client is gone, and it was not its consumer's first message. */
+        PERHAPS_SEEN
+    }
+
+    void requeue(ModelMessageCopy copy, Return reason) {
+        if (copy.state == ModelMessageCopy.State.GONE) {
+            return;
+        }
+        long limit = maxDeliveries(copy.source.address);
+        boolean isFarFromLimit = limit == 0 || copy.deliveryCount == 0 || copy.deliveryCount + 1 < limit;
+        if (reason == Return.SEEN || reason == Return.PERHAPS_SEEN && isFarFromLimit) {
+            copy.deliveryCount++;
+        }
+        copy.release(ModelMessageCopy.State.READY);
+        copy.readyStep = topology.step;
+        ModelDestinationPolicy policy = topology.policy(copy.source.address);
+        if (copy.isExpired(topology.nowMs)) {
+            expire(copy);
+        } else if (reason == Return.SEEN && TopologyModel.reaches(copy.deliveryCount, limit)) {
+            deadLetter(copy, policy.queueOf("deadLetterQueue"), "maxDeliveries");
+        } else if (copy.isSuperseded) {
+            copy.remove();
+        } else if (reason == Return.SEEN && policy.redeliveryDelayMs(copy.deliveryCount) > 0) {
+            copy.state = ModelMessageCopy.State.AWAITING_REDELIVERY;
+            copy.dueMs = topology.nowMs + policy.redeliveryDelayMs(copy.deliveryCount);
+        }
+    }
+
+    /** 0 for no limit. */
+    private long maxDeliveries(DestinationAddress address) {
+        ModelDestinationPolicy policy = topology.policy(address);
+        if (address.equals(policy.queueOf("deadLetterQueue"))) {
+            return 0;
+        } else if (policy.hasAnyOf("maxDeliveries", "deadLetterQueue")) {
+            return policy.number("maxDeliveries");
+        }
+        boolean isDefault = !policy.pattern().containsKey("maxDeliveries");
+        boolean isExempt = policy.isPatternsDeadLetterQueue() || isDefault && isNamedForDeadLetters(address);
+        return isExempt ? 0 : policy.number("maxDeliveries");
+    }
+
+    private boolean isNamedForDeadLetters(DestinationAddress queue) {
+        return topology.destinations.keySet().stream()
+                .map(topology::policy)
+                .anyMatch(policy ->
+                        queue.equals(policy.queueOf("deadLetterQueue")) || queue.equals(policy.queueOf("expiryQueue")));
+    }
+
+    private void expire(ModelMessageCopy copy) {
+        expiries.add(copy.source);
+        deadLetter(copy, topology.policy(copy.source.address).queueOf("expiryQueue"), "expired");
+    }
+
+    /** @param queue null to drop it */
+    private void deadLetter(ModelMessageCopy copy, DestinationAddress queue, String cause) {
+        long dueMs = copy.isWaiting() && copy.dueMs > topology.nowMs ? copy.dueMs : 0;
+        copy.remove();
+        if (isKeyed(copy)) {
+            keyedDepartures.add(copy.source);
+        }
+        if (queue != null) {
+            MessageArrival moved = new MessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
+            // A non-durable subscription may mark messages from history only as it delivers them.
+            moved.isMarkOptional = copy.arrival.isMarkOptional || moved.isReplayed && !copy.source.isDurable();
+            topology.unordered.addAll(topology.publish(moved, null));
+        }
+    }
+
+    /** Expires what is too old, and makes ready what is due; whether there was any. */
+    boolean applyClock(ModelQueue source) {
+        boolean isChanged = false;
+        for (ModelMessageCopy copy : List.copyOf(source.copies)) {
+            if (copy.state == ModelMessageCopy.State.DELAYED && copy.dueMs <= topology.nowMs && isKeyed(copy)) {
+                keyedArrivals.add(copy.source);
+            }
+            if (!copy.isInFlight() && copy.isExpired(topology.nowMs)) {
+                expire(copy);
+                isChanged = true;
+            } else if (copy.isWaiting() && copy.dueMs <= topology.nowMs) {
+                copy.state = ModelMessageCopy.State.READY;
+                copy.readyStep = topology.step;
+                isChanged = true;
+            }
+        }
+        return isChanged;
+    }
+
+    private boolean isKeyed(ModelMessageCopy copy) {
+        return copy.message().labels().key() != null
+                && topology.hasLastValueKey(copy.message().destination());
+    }
+
+    /**
+     * Ends a step; whether the broker has had a choice in it between replacing a value and delivering, evicting or expiring it,
+     * because the newer one came by the broker's own doing, or in whether a limit still counts a message that has just expired.
+     */
+    boolean endStep() {
+        topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));
+        boolean isRace = keyedArrivals.stream().anyMatch(source -> keyedDepartures.contains(source) || hasLimit(source))
+                || expiries.stream().anyMatch(this::hasLimit);
+        expiries.clear();
+        keyedArrivals.clear();
+        keyedDepartures.clear();
+        return isRace;
+    }
+
+    private boolean hasLimit(ModelQueue source) {
+        return topology.destinations.keySet().stream()
+                .anyMatch(address ->
+                        source.covers(address) && topology.policy(address).hasLimit());
+    }
+
+    /** Removes all but the newest value of each key, and marks those that are in flight. */
+    void replaceValues(ModelQueue source) {
+        if (source.size() < 2) {
+            return;
+        }
+        Set<List<Object>> keys = new HashSet<>();
+        List<ModelMessageCopy> newestFirst = source.copies.stream()
+                .filter(copy -> copy.state != ModelMessageCopy.State.DELAYED && isKeyed(copy))
+                .sorted(ModelMessageCopy.ARRIVAL_ORDER.reversed())
+                .toList();
+        for (ModelMessageCopy copy : newestFirst) {
+            if (keys.add(List.of(
+                    copy.message().destination(), copy.message().labels().key()))) {
+                continue;
+            } else if (copy.isInFlight()) {
+                copy.isSuperseded = true;
+            } else {
+                // A waiting consumer may have taken it in the moment before its successor came.
+                if (copy.readyStep == topology.step && source.consumers.stream().anyMatch(each -> each.credit > 0)) {
+                    keyedDepartures.add(source);
+                }
+                copy.remove();
+            }
+        }
+    }
+
+    /** Applies the limits that remove the oldest ready messages; whether any went. */
+    boolean evict(ModelQueue source) {
+        Map<DestinationAddress, List<ModelMessageCopy>> readyByOrigin = new LinkedHashMap<>();
+        for (ModelMessageCopy copy : source.copies) {
+            if (copy.state == ModelMessageCopy.State.READY) {
+                readyByOrigin
+                        .computeIfAbsent(copy.message().destination(), origin -> new ArrayList<>())
+                        .add(copy);
+            }
+        }
+        int before = source.size();
+        readyByOrigin.forEach((origin, ready) -> evict(topology.policy(origin), ready));
+        return source.size() != before;
+    }
+
+    private void evict(ModelDestinationPolicy policy, List<ModelMessageCopy> ready) {
+        boolean isMoving = "deadLetter".equals(policy.text("atLimit"));
+        if (!policy.hasLimit() || !policy.evicts() || isMoving && !canMove(policy)) {
+            return;
+        }
+        ready.sort(ModelMessageCopy.ARRIVAL_ORDER);
+        while (!ready.isEmpty() && isOverLimit(policy, ready)) {
+            deadLetter(ready.remove(0), isMoving ? policy.queueOf("deadLetterQueue") : null, "limit");
+        }
+    }
+
+    private boolean canMove(ModelDestinationPolicy policy) {
+        return movesAtLimit(policy) && !isOnCycle(policy) && !topology.isDiskFull;
+    }
+
+    private boolean isOverLimit(ModelDestinationPolicy policy, List<ModelMessageCopy> ready) {
+        return TopologyModel.reaches(ready.size() - 1, policy.number("maxMessages"))
+                || ready.size() > 1 && TopologyModel.reaches(TopologyModel.bytesOf(ready), policy.number("maxBytes"))
+                || TopologyModel.reaches(topology.nowMs - ready.get(0).arrivalMs, policy.number("maxAgeMs"));
+    }
+
+    private static boolean movesAtLimit(ModelDestinationPolicy policy) {
+        boolean isOwn = policy.hasAnyOf("atLimit", "deadLetterQueue", "maxMessages", "maxBytes", "maxAgeMs");
+        return policy.hasLimit()
+                && "deadLetter".equals(policy.text("atLimit"))
+                && policy.queueOf("deadLetterQueue") != null
+                && (isOwn || !policy.isPatternsDeadLetterQueue());
+    }
+
+    /** The test's chains are shorter than the 16 queues that the broker follows. */
+    private boolean isOnCycle(ModelDestinationPolicy start) {
+        Set<DestinationAddress> visited = new HashSet<>();
+        ModelDestinationPolicy policy = start;
+        while (movesAtLimit(policy) && visited.add(policy.address())) {
+            policy = topology.policy(policy.queueOf("deadLetterQueue"));
+        }
+        return policy.address().equals(start.address());
+    }
+}

@@ -1,0 +1,55 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A consumer in the model. A closed one remains until its session has settled its unacknowledged messages. */
+public final class ModelConsumer {
+    final ConsumerSpec spec;
+    /** In the order of delivery. */
+    final List<ModelMessageCopy> held = new ArrayList<>();
+
+    ModelQueue source;
+    int credit;
+    boolean isClosed;
+
+    ModelConsumer(ConsumerSpec spec, ModelQueue source) {
+        this.spec = spec;
+        this.source = source;
+    }
+
+    public int id() {
+        return spec.id();
+    }
+
+    public SessionId session() {
+        return spec.session();
+    }
+
+    public ModelQueue source() {
+        return source;
+    }
+
+    public List<ModelMessageCopy> held() {
+        return List.copyOf(held);
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    public int credit() {
+        return credit;
+    }
+
+    public void setCredit(int newCredit) {
+        credit = newCredit;
+    }
+
+    @Override
+    public String toString() {
+        return spec.toString();
+    }
+}

@@ -1,0 +1,41 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.DestinationAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** One incarnation of a queue or topic: one that is deleted and created again is another. */
+public final class ModelDestination {
+    final DestinationAddress address;
+    final Map<String, String> properties = new TreeMap<>();
+    /** Null for a topic. */
+    final ModelQueue queue;
+    /** The persistent messages that have arrived. */
+    final List<MessageArrival> history = new ArrayList<>();
+
+    /** The client that a temporary destination belongs to. */
+    int owner = -1;
+    /** From which {@link MessageArrival#order} on the broker must still have its history. */
+    long retainedFromOrder = Long.MAX_VALUE;
+    /** When that began. */
+    long retainedSinceMs;
+
+    ModelDestination(DestinationAddress address) {
+        this.address = address;
+        queue = address.isTopic() ? null : new ModelQueue(address, null, 0);
+    }
+
+    public DestinationAddress address() {
+        return address;
+    }
+
+    public int owner() {
+        return owner;
+    }
+
+    public Map<String, String> properties() {
+        return Map.copyOf(properties);
+    }
+}

@@ -1,0 +1,118 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelMessage;
+import java.util.Comparator;
+
+/** A message in one queue or subscription. */
+public final class ModelMessageCopy {
+    /** The order of delivery. */
+    static final Comparator<ModelMessageCopy> DELIVERY_ORDER =
+            Comparator.comparingInt((ModelMessageCopy copy) -> -copy.message().priority()).thenComparingLong(copy -> copy.order);
+
+    /** From the oldest to the newest, for limits and last values. */
+    static final Comparator<ModelMessageCopy> ARRIVAL_ORDER =
+            Comparator.comparingLong((ModelMessageCopy copy) -> copy.arrivalMs).thenComparingLong(copy -> copy.order);
+
+    final MessageArrival arrival;
+    final ModelQueue source;
+    final long enteredStep;
+
+    long order;
+    long arrivalMs;
+    State state = State.READY;
+    /** When it is due, while it is delayed or waits for redelivery. */
+    long dueMs;
+
+    long readyStep;
+    int deliveryCount;
+    /** A newer value of its key has arrived while it was in flight. */
+    boolean isSuperseded;
+    /** It was delayed, and had become due before its subscription got it from history. */
+    boolean wasDueInHistory;
+    /** Null unless it is delivered. */
+    ModelConsumer holder;
+
+    ObservedDelivery delivery;
+
+    enum State {
+        READY,
+        DELAYED,
+        AWAITING_REDELIVERY,
+        DELIVERED,
+        /** Consumed by a prepared branch. */
+        LOCKED,
+        GONE
+    }
+
+    ModelMessageCopy(MessageArrival arrival, ModelQueue source, long nowMs, long step) {
+        this.arrival = arrival;
+        this.source = source;
+        order = arrival.order;
+        enteredStep = step;
+        readyStep = step;
+        dueMs = arrival.dueMs;
+        arrivalMs = Math.max(nowMs, dueMs);
+        state = dueMs > nowMs ? State.DELAYED : State.READY;
+    }
+
+    public ModelMessage message() {
+        return arrival.message;
+    }
+
+    /** Null unless it is delivered. */
+    public ObservedDelivery delivery() {
+        return delivery;
+    }
+
+    boolean isInFlight() {
+        return state == State.DELIVERED || state == State.LOCKED;
+    }
+
+    boolean isWaiting() {
+        return state == State.DELAYED || state == State.AWAITING_REDELIVERY;
+    }
+
+    boolean isExpired(long nowMs) {
+        return message().expirationMs() != 0 && message().expirationMs() <= nowMs;
+    }
+
+    /** Whether a restart loses it. */
+    boolean isVolatile() {
+        return !message().isPersistent() || !source.isDurable();
+    }
+
+    boolean sharesGroupWith(ModelMessageCopy other) {
+        String group = message().labels().group();
+        return group != null && group.equals(other.message().labels().group());
+    }
+
+    /** Whether a delivery looks like this copy; other copies of the same message may look the same. */
+    boolean matches(ObservedDelivery seen) {
+        return message().id().equals(seen.id())
+                && arrival.cause.equals(seen.deadLetterCause())
+                && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);
+    }
+
+    /** Takes it from its consumer. */
+    void release(State next) {
+        if (holder != null) {
+            holder.held.remove(this);
+        }
+        holder = null;
+        delivery = null;
+        state = next;
+    }
+
+    void remove() {
+        release(State.GONE);
+        source.copies.remove(this);
+    }
+
+    @Override
+    public String toString() {
+        return message() + "[" + state + (isWaiting() ? " dueMs=" + dueMs : "") + " deliveries=" + deliveryCount
+                + (arrival.cause.isEmpty() ? "" : " " + arrival.cause) + (arrival.isReplayed ? " replayed" : "")
+                + (isSuperseded ? " superseded" : "") + (holder == null ? "" : " consumer=" + holder.id()) + "]";
+    }
+}

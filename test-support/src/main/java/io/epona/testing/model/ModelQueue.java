@@ -1,0 +1,107 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A queue or subscription in the model, from which consumers receive. */
+public final class ModelQueue {
+    final DestinationAddress address;
+    /** The consumer that created the subscription; null for a queue. */
+    final ConsumerSpec terms;
+    /** The connection of that consumer, for {@code noLocal}. */
+    final long connection;
+
+    final Set<ModelMessageCopy> copies = new LinkedHashSet<>();
+    /** The open ones. */
+    final List<ModelConsumer> consumers = new ArrayList<>();
+
+    Exclusivity exclusivity = Exclusivity.OFF;
+    /** The consumer that an exclusive source has chosen; null if that is open. */
+    ModelConsumer owner;
+
+    /** The property holds from the next consumer on, so a change leaves it unsettled until all consumers have gone. */
+    enum Exclusivity {
+        OFF,
+        ON,
+        UNSETTLED
+    }
+
+    ModelQueue(DestinationAddress address, ConsumerSpec terms, long connection) {
+        this.address = address;
+        this.terms = terms;
+        this.connection = connection;
+    }
+
+    /** The queue, or the topic or pattern that is subscribed to. */
+    public DestinationAddress address() {
+        return address;
+    }
+
+    /** How the subscription was opened first; null for a queue. */
+    public ConsumerSpec terms() {
+        return terms;
+    }
+
+    public int size() {
+        return copies.size();
+    }
+
+    /** Whether it has neither consumers nor messages in flight. */
+    public boolean isIdle() {
+        return consumers.isEmpty() && copies.stream().noneMatch(ModelMessageCopy::isInFlight);
+    }
+
+    public boolean isDurable() {
+        return !address.isTemporary() && (terms == null || terms.kind().isDurable());
+    }
+
+    /** Client id and name of a subscription, with a slash between them. */
+    public String key() {
+        return keyOf(terms.session().client(), terms.subscription());
+    }
+
+    static String keyOf(int client, String subscription) {
+        return SessionId.clientId(client) + "/" + subscription;
+    }
+
+    /** Whether it gets what is sent to a destination. The test's patterns have their wildcard at the end. */
+    boolean covers(DestinationAddress destination) {
+        if (!address.isPattern() || !destination.isTopic() || destination.isTemporary() || destination.isPattern()) {
+            return address.equals(destination);
+        }
+        String prefix = address.name().substring(0, address.name().length() - 1);
+        return destination.name().startsWith(prefix)
+                && (address.name().endsWith("#") || destination.name().indexOf('.', prefix.length()) < 0);
+    }
+
+    /** @param sender null for the broker */
+    boolean admits(ModelMessage message, ModelConnectionId sender) {
+        if (terms == null) {
+            return true;
+        }
+        boolean isLocal = sender != null
+                && (terms.kind().isDurable()
+                        ? sender.client() == terms.session().client()
+                        : sender.connection() == connection);
+        return terms.selector().selects(message) && !(terms.isNoLocal() && isLocal);
+    }
+
+    List<ModelMessageCopy> inDeliveryOrder() {
+        return copies.stream().sorted(ModelMessageCopy.DELIVERY_ORDER).toList();
+    }
+
+    void clear() {
+        List.copyOf(copies).forEach(ModelMessageCopy::remove);
+    }
+
+    @Override
+    public String toString() {
+        return address + (terms == null ? "" : " " + terms.kind() + " " + key());
+    }
+}

@@ -1,4 +1,0 @@
-package io.epona.testing.model;
-
-/** Identifies a client and one of its successive connections. */
-record Sender(int client, long connection) {}

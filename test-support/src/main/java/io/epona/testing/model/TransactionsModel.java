@@ -1,0 +1,208 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.SeededBody;
+import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.SessionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Local transactions and XA branches. */
+public final class TransactionsModel {
+    /** The queue in which the broker asks about checked transactions. */
+    public static final DestinationAddress INQUIRIES = DestinationAddress.queue("CHECK.model");
+
+    /** With checked transactions, the broker asks about this client's branches as soon as they are prepared. */
+    public static final int CHECKED_CLIENT = 3;
+
+    private static final Map<String, String> INQUIRY_PROPERTIES = Map.of(
+            "maxDeliveries", "0",
+            "redeliveryDelayMs", "5000",
+            "redeliveryBackoff", "2",
+            "maxRedeliveryDelayMs", "3600000");
+
+    private final TopologyModel topology;
+    private final MessageLifecycleModel lifecycle;
+    private final Map<SessionId, List<Send>> open = new LinkedHashMap<>();
+    private final Map<String, Branch> prepared = new LinkedHashMap<>();
+    private final Set<String> uncommittable = new HashSet<>();
+    private final Set<DestinationAddress> deletedWhilePrepared = new HashSet<>();
+    private final List<String> unasked = new ArrayList<>();
+
+    /** @param target the incarnation that it was sent to; null if there was none */
+    private record Send(ModelMessage message, ModelDestination target) {}
+
+    private record Branch(ModelConnectionId sender, List<ModelMessage> sent, List<ModelMessageCopy> consumed, boolean isChecked) {}
+
+    TransactionsModel(TopologyModel topology, MessageLifecycleModel lifecycle) {
+        this.topology = topology;
+        this.lifecycle = lifecycle;
+    }
+
+    public void send(SessionId session, ModelMessage message) {
+        sends(session).add(new Send(message, topology.use(message.destination())));
+    }
+
+    private List<Send> sends(SessionId session) {
+        return open.computeIfAbsent(session, key -> new ArrayList<>());
+    }
+
+    /** What the session's transaction has sent. */
+    public List<ModelMessage> pending(SessionId session) {
+        return sends(session).stream().map(Send::message).toList();
+    }
+
+    /** A client that resumes sends its open transactions again, to the destinations that exist now. */
+    void resend(int client) {
+        open.forEach((session, sends) -> sends.replaceAll(send -> session.client() == client
+                ? new Send(send.message(), topology.use(send.message().destination()))
+                : send));
+    }
+
+    void abandon(int client) {
+        open.keySet().removeIf(session -> session.client() == client);
+    }
+
+    /** Whether a destination that it has sent to is missing, or was deleted since. */
+    public boolean isDoomed(SessionId session) {
+        return sends(session).stream()
+                .anyMatch(send -> send.target() == null || topology.find(send.target().address) != send.target());
+    }
+
+    /** Whether a destination that it has sent to is paused or full. */
+    public boolean isBlocked(SessionId session, List<ModelMessageCopy> consumed) {
+        Set<ModelQueue> sources = consumed.stream().map(copy -> copy.source).collect(Collectors.toSet());
+        return pending(session).stream()
+                .map(ModelMessage::destination)
+                .distinct()
+                .anyMatch(destination -> topology.isClosed(destination, sources));
+    }
+
+    void commit(SessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender) {
+        apply(new Branch(sender, pending(session), consumed, false));
+        sends(session).clear();
+    }
+
+    private void apply(Branch branch) {
+        for (ModelMessage message : branch.sent()) {
+            if (topology.isUsable(message.destination())) {
+                topology.publish(MessageArrival.of(message), branch.sender());
+            }
+        }
+        branch.consumed().forEach(ModelMessageCopy::remove);
+    }
+
+    /** Drops what the transaction has sent, and requeues what the application has seen. */
+    public void rollBack(SessionId session, List<ModelMessageCopy> seen) {
+        sends(session).clear();
+        seen.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
+    }
+
+    void prepare(String id, SessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender, boolean isChecked) {
+        prepared.put(id, new Branch(sender, pending(session), consumed, isChecked));
+        sends(session).clear();
+        consumed.forEach(copy -> copy.release(ModelMessageCopy.State.LOCKED));
+        if (isChecked) {
+            unasked.add(id);
+        }
+    }
+
+    /** Sends the next inquiry about a checked transaction; whether there was one. */
+    boolean ask() {
+        if (unasked.isEmpty()) {
+            return false;
+        } else if (topology.find(INQUIRIES) == null) {
+            topology.setProperties(INQUIRIES, INQUIRY_PROPERTIES);
+        }
+        if (topology.isClosed(INQUIRIES)) {
+            return false;
+        }
+        String id = unasked.remove(0);
+        ModelMessage inquiry = new ModelMessage(id, INQUIRIES, true, ModelMessage.DEFAULT_PRIORITY, 0, 0, ModelMessageProperties.NONE, new SeededBody(0, 0));
+        topology.unordered.addAll(topology.publish(MessageArrival.of(inquiry), null));
+        return true;
+    }
+
+    public List<String> prepared() {
+        return List.copyOf(prepared.keySet());
+    }
+
+    /** The decisions whose result the manual fixes. */
+    public List<ModelBranchDecision> decisionsFor(String id) {
+        if (uncommittable.contains(id)) {
+            return List.of(ModelBranchDecision.ROLLBACK, ModelBranchDecision.OPERATOR_ROLLBACK);
+        }
+        return Stream.of(ModelBranchDecision.values())
+                .filter(decision -> decision != ModelBranchDecision.DEAD_LETTER || canDeadLetter(prepared.get(id)))
+                .toList();
+    }
+
+    private boolean canDeadLetter(Branch branch) {
+        return branch.isChecked()
+                && branch.consumed().isEmpty()
+                && branch.sent().stream().allMatch(message -> deadLetterQueueOf(message) != null);
+    }
+
+    private DestinationAddress deadLetterQueueOf(ModelMessage message) {
+        return topology.policy(message.destination()).queueOf("deadLetterQueue");
+    }
+
+    public boolean hasConsumed(String id) {
+        return !prepared.get(id).consumed().isEmpty();
+    }
+
+    /** What the branch has sent. */
+    public List<ModelMessage> sent(String id) {
+        return prepared.get(id).sent();
+    }
+
+    public void decide(String id, ModelBranchDecision decision) {
+        Branch branch = prepared.remove(id);
+        unasked.remove(id);
+        switch (decision) {
+            case COMMIT, OPERATOR_COMMIT -> apply(branch);
+            case DEAD_LETTER -> branch.sent().forEach(this::deadLetter);
+            default -> branch.consumed().forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
+        }
+    }
+
+    private void deadLetter(ModelMessage message) {
+        ModelMessage moved = message.movedTo(deadLetterQueueOf(message), 0);
+        topology.publish(new MessageArrival(moved, "undecided", false, message.deliveryTimeMs()), null);
+    }
+
+    /** Whether a prepared branch has sent to a destination of this name that was deleted since. */
+    public boolean isPreparedForFormer(DestinationAddress destination) {
+        return isPreparedFor(destination) && deletedWhilePrepared.contains(destination);
+    }
+
+    void onDeleted(DestinationAddress destination) {
+        if (isPreparedFor(destination)) {
+            deletedWhilePrepared.add(destination);
+        }
+    }
+
+    /** Whether a prepared branch will send to the destination. */
+    public boolean isPreparedFor(DestinationAddress destination) {
+        return prepared.values().stream()
+                .flatMap(branch -> branch.sent().stream())
+                .anyMatch(message -> message.destination().equals(destination));
+    }
+
+    /** A prepared branch may or may not keep its volatile messages over a restart. */
+    void onRestart() {
+        prepared.forEach((id, branch) -> {
+            if (branch.sent().stream().anyMatch(ModelMessage::isVolatile)) {
+                uncommittable.add(id);
+            }
+        });
+    }
+}

@@ -1,0 +1,34 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.Feature;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * One step of a run. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of a run can be
+ * run, too.
+ */
+record ScenarioOperation(OperationKind kind, long seed) {
+    /** Draws the operations of a run. Each run favours some kinds over others. */
+    static List<ScenarioOperation> draw(BrokerSetup setup, SplittableRandom random, int operationCount) {
+        List<ScenarioOperation> operations = new ArrayList<>();
+        List<OperationKind> lots = new ArrayList<>();
+        for (OperationKind kind : OperationKind.values()) {
+            lots.addAll(Collections.nCopies(kind.weight(setup.features()) * random.nextInt(1, 4), kind));
+        }
+        // Each operation of these takes many times as long.
+        int count =
+                setup.has(Feature.FAN_OUT) || setup.has(Feature.MAXIMUM_BODIES) ? operationCount / 3 : operationCount;
+        // Later on, messages that wait mostly keep the log longer than the retention does.
+        if (OperationKind.OUTGROW_RETENTION.weight(setup.features()) > 0 && random.nextInt(3) > 0) {
+            operations.add(new ScenarioOperation(OperationKind.OUTGROW_RETENTION, random.nextLong()));
+        }
+        while (operations.size() < count) {
+            operations.add(new ScenarioOperation(lots.get(random.nextInt(lots.size())), random.nextLong()));
+        }
+        return operations;
+    }
+}
