@@ -17,7 +17,7 @@ module io.epona.client {
     exports io.epona.jms.destination;
     exports io.epona.jms.jndi;
 
-    exports io.epona.jms.branch to io.epona.ra;
+    exports io.epona.jms.xa to io.epona.ra;
     exports io.epona.jms.errors to io.epona.ra;
     exports io.epona.jms.link to io.epona.ra;
     exports io.epona.jms.message to io.epona.ra;

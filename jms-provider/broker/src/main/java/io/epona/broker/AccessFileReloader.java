@@ -1,7 +1,7 @@
 package io.epona.broker;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.users.AccessChangeAuditor;
 import io.epona.broker.users.AuditLog;
 import io.epona.broker.users.Users;

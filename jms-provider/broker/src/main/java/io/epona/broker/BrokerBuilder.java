@@ -1,8 +1,8 @@
 package io.epona.broker;
 
 import io.epona.broker.BrokerStartException.Reason;
-import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.replica.Replica;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;

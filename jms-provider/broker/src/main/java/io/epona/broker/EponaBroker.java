@@ -1,10 +1,10 @@
 package io.epona.broker;
 
 import io.epona.broker.BrokerStartException.Reason;
-import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.LeadershipLostException;
+import io.epona.broker.replica.ResyncFile;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.broker.transport.BrokerTransport;

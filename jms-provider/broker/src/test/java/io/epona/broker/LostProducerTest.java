@@ -3,11 +3,11 @@ package io.epona.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.inbound.ClientSocketHandler;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;

@@ -1,8 +1,8 @@
 package io.epona.jms;
 
-import io.epona.jms.branch.XaBranchInfo;
-import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;

@@ -1,6 +1,6 @@
 package io.epona.broker.access;
 
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;

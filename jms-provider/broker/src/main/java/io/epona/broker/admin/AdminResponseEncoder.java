@@ -1,7 +1,7 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationsListedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;

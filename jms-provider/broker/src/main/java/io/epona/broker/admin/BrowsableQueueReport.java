@@ -1,9 +1,9 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;

@@ -1,8 +1,8 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.protocol.ErrorCode;
 import java.util.Optional;
 

@@ -1,16 +1,16 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;

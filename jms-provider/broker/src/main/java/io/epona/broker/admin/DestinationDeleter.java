@@ -1,11 +1,11 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.protocol.ErrorCode;
 import java.util.List;

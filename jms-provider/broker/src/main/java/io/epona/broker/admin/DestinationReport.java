@@ -1,15 +1,15 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.delivery.DequeueCounters;
 import io.epona.broker.delivery.DeliveryStatistics;
-import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.delivery.DequeueCounters;
 import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueStatistics;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.users.PermissionScope;

@@ -1,17 +1,17 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.catchup.JournalMessageScanner;
 import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.history.HistoryMetadata;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.past.JournalMessageScanner;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.report.PagedSearchCache;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRecord;

@@ -1,12 +1,12 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.report.PagedSearchCache;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.util.List;

@@ -1,20 +1,20 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.EnumFieldDecoder;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.catchup.HistoryReader;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendTarget;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.inbound.RequestHandler;
 import io.epona.broker.index.IndexedLog;
-import io.epona.broker.past.HistoryReader;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.EnumFieldDecoder;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.selector.MessageSelector;
-import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ResponseSender;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.store.ProducerSequences;
 import io.epona.broker.users.Permission;

@@ -2,13 +2,13 @@ package io.epona.broker.admin;
 
 import io.epona.broker.admin.ReplayRequestHandler.ReplayDependencies;
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
+import io.epona.broker.catchup.HistoryReader;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SendTarget;
-import io.epona.broker.past.HistoryReader;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.ProducerSequence;

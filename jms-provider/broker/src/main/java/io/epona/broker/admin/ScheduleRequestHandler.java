@@ -1,17 +1,17 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.EnumFieldDecoder;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.destination.DestinationNameValidator;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.inbound.RequestHandler;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.EnumFieldDecoder;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.schedule.CronExpression;
 import io.epona.broker.schedule.CronSchedule;
-import io.epona.broker.schedule.ScheduleSizeValidator;
 import io.epona.broker.schedule.CronScheduler;
-import io.epona.broker.session.ResponseSender;
+import io.epona.broker.schedule.ScheduleSizeValidator;
 import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ResponseSender;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;

@@ -1,9 +1,9 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.MessageStageLatencies;
-import io.epona.broker.agent.MessageStageLatencies.Stage;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.runtime.MessageStageLatencies.Stage;
 import io.epona.journal.timing.DurationHistogram;
 import java.util.List;
 

@@ -1,14 +1,14 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DequeueCounters;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.DamageReports;

@@ -1,10 +1,10 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.inbound.RequestHandler;
-import io.epona.broker.session.ResponseSender;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ResponseSender;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.wire.MessageHeaderDecoder;

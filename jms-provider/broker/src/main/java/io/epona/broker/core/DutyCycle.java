@@ -1,18 +1,18 @@
 package io.epona.broker.core;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.PendingConfirmations;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.GroupCommitDelay;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.BacklogIndexer;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.MessageDeadlineTimer;
-import io.epona.broker.delivery.OverflowEvictor;
 import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.OverflowEvictor;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.session.TopicBackpressure;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.GroupCommitDelay;
+import io.epona.broker.runtime.PendingConfirmations;
+import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.TopicBackpressure;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.ProducerSequences;
 import io.epona.journal.Journal;

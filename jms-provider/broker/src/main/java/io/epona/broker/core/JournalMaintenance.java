@@ -1,10 +1,10 @@
 package io.epona.broker.core;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.index.IndexedLog;
 import io.epona.broker.recovery.Checkpointer;
 import io.epona.broker.recovery.LogCompactor;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 
 /** Indexes, compacts and checkpoints the journal, a bounded amount in each duty cycle. Event loop only. */
 final class JournalMaintenance {

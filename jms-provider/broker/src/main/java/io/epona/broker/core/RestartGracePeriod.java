@@ -1,9 +1,9 @@
 package io.epona.broker.core;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.SessionDependencies;
 import io.epona.broker.store.ConnectionId;

@@ -1,16 +1,16 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.destination.DeadLetterRoutes;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;

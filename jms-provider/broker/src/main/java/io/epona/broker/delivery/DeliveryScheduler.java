@@ -1,16 +1,16 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.agent.MessageStageLatencies;
 import io.epona.broker.destination.DestinationPolicies;
 import io.epona.broker.index.IndexedLog;
+import io.epona.broker.queue.CpuCachePrefetcher;
 import io.epona.broker.queue.DispatchResult;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryFilter;
+import io.epona.broker.queue.DispatchTurn;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.ObservedQueue;
-import io.epona.broker.queue.CpuCachePrefetcher;
 import io.epona.broker.queue.QueueConsumer;
-import io.epona.broker.queue.DispatchTurn;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryFilter;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.settings.Tracking;
 import io.epona.broker.store.EffectWriter.StoredMessage;

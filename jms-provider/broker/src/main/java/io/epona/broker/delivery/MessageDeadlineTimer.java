@@ -1,10 +1,10 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.queue.ChunkDeadlineHeap;
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.runtime.BrokerEventLoop;
 import org.agrona.concurrent.EpochClock;
 
 /**

@@ -1,11 +1,11 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.destination.DestinationBacklog;
 import io.epona.broker.destination.BacklogIndex;
 import io.epona.broker.destination.BacklogIndexRegistry;
-import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.destination.DestinationBacklog;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.store.EffectWriter;

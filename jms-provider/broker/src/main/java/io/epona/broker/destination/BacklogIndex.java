@@ -1,15 +1,15 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryObserver;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.ObservedQueue;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;

@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationSettings;

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.runtime.RejectedException;
 
 /** Authorizes the use of destinations on behalf of a client or the broker. Event loop only. */
 public interface DestinationAuthorizer {

@@ -1,9 +1,9 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.runtime.HeapSizes;
 import io.epona.broker.settings.DestinationLimits;
 import java.util.concurrent.TimeUnit;
 

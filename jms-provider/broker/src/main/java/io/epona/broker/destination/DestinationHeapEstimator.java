@@ -1,10 +1,10 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.HeapBudget.Tally;
-import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueHeapEstimator;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.runtime.HeapBudget.Tally;
+import io.epona.broker.runtime.HeapSizes;
 
 /** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */
 public final class DestinationHeapEstimator {

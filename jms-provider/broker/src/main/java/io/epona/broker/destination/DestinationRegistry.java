@@ -1,9 +1,9 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.ChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.store.EffectWriter;

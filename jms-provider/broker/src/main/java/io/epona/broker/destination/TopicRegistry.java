@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;

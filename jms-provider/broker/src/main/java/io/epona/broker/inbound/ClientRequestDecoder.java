@@ -1,16 +1,16 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.queue.CpuCachePrefetcher;
 import io.epona.broker.queue.QueueConsumer;
-import io.epona.broker.session.ResponseSender;
-import io.epona.broker.session.BrowseRequest;
-import io.epona.broker.session.QueueBrowseHandler;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerConsumer;
 import io.epona.broker.session.BrokerSession;
-import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.BrowseRequest;
 import io.epona.broker.session.ConsumerRequestHandler;
+import io.epona.broker.session.QueueBrowseHandler;
+import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.ServerSessionLoadHandler;
 import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.store.EffectWriter.StoredMessage;

@@ -1,17 +1,17 @@
 package io.epona.broker.inbound;
 
 import io.epona.broker.access.AccessControl;
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.RequestFailureGuard;
-import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.session.SessionDependencies;
 import io.epona.broker.session.SlowConsumerEvent;
 import io.epona.broker.store.ConnectionId;

@@ -1,7 +1,7 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.SessionDependencies;
 import io.epona.protocol.ErrorCode;

@@ -1,8 +1,8 @@
 package io.epona.broker.inbound;
 
 import io.epona.broker.access.AccessControl;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;

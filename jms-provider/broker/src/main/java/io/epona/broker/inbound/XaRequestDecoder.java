@@ -1,12 +1,12 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.agent.EnumFieldDecoder;
-import io.epona.broker.agent.ProtocolViolationException;
-import io.epona.broker.session.XaRequestExecutor;
-import io.epona.broker.session.BrokerSession;
+import io.epona.broker.runtime.EnumFieldDecoder;
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerConnection;
-import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.session.BrokerSession;
+import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;

@@ -1,7 +1,7 @@
 package io.epona.broker.index;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.index.SegmentIndex.IndexMatches;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;

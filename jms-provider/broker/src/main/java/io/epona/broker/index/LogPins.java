@@ -1,6 +1,6 @@
 package io.epona.broker.index;
 
-import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.epona.broker.integrity;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.store.VerifyingLogCursor;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.store.DamageReports;
+import io.epona.broker.store.VerifyingLogCursor;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;

@@ -1,16 +1,16 @@
 package io.epona.broker.integrity;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendTarget;
 import io.epona.broker.index.IndexedLog;
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.DamageReports;
 import io.epona.journal.Journal;

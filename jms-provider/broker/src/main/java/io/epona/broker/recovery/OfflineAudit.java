@@ -1,9 +1,9 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.agent.CoreSettings;
 import io.epona.broker.destination.DestinationPolicies;
 import io.epona.broker.queue.ChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;

@@ -1,6 +1,6 @@
 package io.epona.broker.report;
 
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 

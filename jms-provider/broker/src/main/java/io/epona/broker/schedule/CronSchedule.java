@@ -1,6 +1,6 @@
 package io.epona.broker.schedule;
 
-import io.epona.broker.agent.HeapSizes;
+import io.epona.broker.runtime.HeapSizes;
 import java.util.Map;
 
 /**

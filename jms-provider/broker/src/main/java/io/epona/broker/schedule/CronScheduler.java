@@ -1,19 +1,19 @@
 package io.epona.broker.schedule;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SendTarget;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.ProducerSequence;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.broker.store.ProducerSequences;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;

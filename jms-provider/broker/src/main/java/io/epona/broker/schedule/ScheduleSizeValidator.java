@@ -1,6 +1,6 @@
 package io.epona.broker.schedule;
 
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;

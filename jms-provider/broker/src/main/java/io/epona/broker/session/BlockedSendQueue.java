@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.store.StateAudit;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,14 +1,14 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.destination.OwnedTemporaryDestination;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.User;

@@ -1,20 +1,20 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.MessageStageLatencies;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.queue.DeliveryTarget;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryFilter;
-import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageClaimResult;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryFilter;
+import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.store.StateAudit;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.Protocol;

@@ -1,9 +1,9 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;

@@ -1,9 +1,9 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.QueueIterator;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;

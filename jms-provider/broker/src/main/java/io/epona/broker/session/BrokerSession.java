@@ -1,14 +1,14 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.ProducerSequences;
-import io.epona.broker.transaction.XaBranchParticipant;
-import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.XaBranchParticipant;
+import io.epona.broker.transaction.XaBranchWork;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.runtime.ClientSocket;
 
 /**
  * Identifies the client of a connection in reports and logs.

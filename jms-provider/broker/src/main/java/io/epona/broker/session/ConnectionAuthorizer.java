@@ -1,12 +1,12 @@
 package io.epona.broker.session;
 
 import io.epona.broker.access.AccessControl;
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.report.ReportAuthorizer;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.users.AuditLog;
 import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;

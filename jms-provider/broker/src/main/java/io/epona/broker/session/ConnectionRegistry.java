@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
 import io.epona.broker.access.AccessControl;
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.JournaledState;

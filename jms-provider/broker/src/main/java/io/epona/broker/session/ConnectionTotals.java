@@ -1,11 +1,11 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapBudget.Use;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapBudget.Use;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import java.util.concurrent.TimeUnit;

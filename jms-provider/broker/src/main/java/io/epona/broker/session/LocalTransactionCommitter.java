@@ -1,9 +1,9 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;

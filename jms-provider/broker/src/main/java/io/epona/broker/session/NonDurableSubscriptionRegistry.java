@@ -1,17 +1,17 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.catchup.CatchUpCoordinator;
+import io.epona.broker.catchup.HistoryReader;
 import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.SubscriptionDefinition;
+import io.epona.broker.destination.SubscriptionFilter;
+import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.past.HistoryReader;
-import io.epona.broker.past.CatchUpCoordinator;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;

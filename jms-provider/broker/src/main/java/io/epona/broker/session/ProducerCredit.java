@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.ProducerThrottle;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendTarget;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 

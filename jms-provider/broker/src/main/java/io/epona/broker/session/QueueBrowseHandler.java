@@ -1,16 +1,16 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.EffectWriter;
 import io.epona.protocol.ErrorCode;
 import org.slf4j.Logger;

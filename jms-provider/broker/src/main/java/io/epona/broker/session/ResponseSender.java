@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.PendingConfirmations;
-import io.epona.broker.agent.ClientSocket;
-import io.epona.broker.agent.RejectedException;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.PendingConfirmations;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.EffectWriter;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ProtocolViolationException;
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 
 /**

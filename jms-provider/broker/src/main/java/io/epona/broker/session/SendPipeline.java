@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
-import io.epona.broker.agent.ProtocolViolationException;
-import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.DurabilityScope;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.ProducerSequence;

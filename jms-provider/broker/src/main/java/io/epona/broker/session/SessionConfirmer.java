@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.PendingConfirmations;
-import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.PendingConfirmations;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.ProducerSequences;
 import io.epona.protocol.ErrorCode;

@@ -1,14 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.access.AccessControl;
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.PendingConfirmations;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.PendingConfirmations;
+import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.transaction.TransactionResources;
+import io.epona.broker.transaction.XaBranchAssociations;
 
 /**
  * The broker-wide collaborators from which connections and sessions are constructed.

@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationNameValidator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.protocol.ErrorCode;
 
 /** Creates and deletes temporary destinations. Event loop only. */

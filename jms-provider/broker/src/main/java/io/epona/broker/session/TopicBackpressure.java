@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.destination.SendTarget;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

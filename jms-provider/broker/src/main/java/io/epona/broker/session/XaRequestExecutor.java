@@ -1,17 +1,17 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.transaction.XaBranch;
-import io.epona.broker.transaction.XaBranchResult;
-import io.epona.broker.transaction.XaBranchCompleter;
 import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.XaBranchCompleter;
+import io.epona.broker.transaction.XaBranchResult;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.BranchXid;
-import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchVerb;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.agent.ClientSocket;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.transaction.XaBranch;
 import io.epona.broker.transaction.XaBranchResult;
 import io.epona.protocol.BranchXid;

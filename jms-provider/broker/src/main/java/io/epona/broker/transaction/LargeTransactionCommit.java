@@ -1,14 +1,14 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.destination.DestinationAuthorizer;
-import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.destination.SendTarget;
-import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.queue.MessageGroupKey;
-import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.LargeTransactionEffects;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;

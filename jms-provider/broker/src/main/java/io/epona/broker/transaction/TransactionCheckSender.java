@@ -1,17 +1,17 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.MessagePublisher;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendTarget;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.ProducerSequence;
-import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.broker.store.ProducerSequences;
 import io.epona.protocol.TransactionCheckProtocol;
 import java.nio.charset.StandardCharsets;

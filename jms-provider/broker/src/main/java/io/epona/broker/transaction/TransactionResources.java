@@ -1,9 +1,9 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.ProducerThrottle;
-import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.delivery.MessageStorage;
+import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.runtime.ProducerThrottle;
 
 /**
  * The storage, collaborators and limits that transactions use to buffer and publish their sends.

@@ -1,10 +1,10 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.HeapBudget.Use;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.runtime.HeapBudget.Use;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.StateAudit;

@@ -1,7 +1,7 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.store.BranchEffects.BranchOrigin;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;

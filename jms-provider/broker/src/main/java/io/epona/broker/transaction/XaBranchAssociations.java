@@ -1,14 +1,14 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.SenderIdentity;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.BranchEffects;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;

@@ -1,16 +1,16 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.agent.ProtocolViolationException;
 import io.epona.broker.delivery.LockedMessages;
 import io.epona.broker.delivery.MessageRemover;
 import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SendTarget;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.BranchXid;

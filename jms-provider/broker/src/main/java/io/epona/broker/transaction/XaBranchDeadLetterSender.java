@@ -1,11 +1,11 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.RejectedException;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendTarget;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.MessageRewriter;

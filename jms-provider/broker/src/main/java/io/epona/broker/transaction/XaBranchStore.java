@@ -1,10 +1,10 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.HeapBudget;
-import io.epona.broker.agent.HeapSizes;
 import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
 import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.InMemoryMessageStore;

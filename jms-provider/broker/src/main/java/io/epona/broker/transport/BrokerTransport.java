@@ -1,7 +1,7 @@
 package io.epona.broker.transport;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.Budgets;
 import io.epona.journal.DurabilityListener;
 import io.epona.protocol.ErrorCode;

@@ -1,13 +1,13 @@
 package io.epona.broker.transport;
 
-import io.epona.broker.agent.ClientSocket;
 import io.epona.broker.inbound.ClientSocketHandler;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.CachePrefetcher;
 import io.epona.protocol.transport.FrameBuffer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
-import io.epona.protocol.transport.CachePrefetcher;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,6 +1,6 @@
 package io.epona.broker.transport;
 
-import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.protocol.transport.FrameBuffer;
 import io.epona.protocol.transport.OutboundBudget;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.agent.RejectedException;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.RejectedException;
 import io.epona.broker.selector.MessageSelector;
 import java.util.List;
 import java.util.Map;

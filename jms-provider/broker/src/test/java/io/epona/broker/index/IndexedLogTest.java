@@ -3,10 +3,10 @@ package io.epona.broker.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.agent.BrokerEventLoop;
 import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.selector.SelectorSyntaxException;
 import io.epona.buffer.NioBuffer;

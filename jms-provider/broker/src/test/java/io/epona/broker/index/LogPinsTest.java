@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.RecordView;
 import io.epona.journal.SimulatedJournal;

@@ -2,9 +2,6 @@ package io.epona.broker.schedule;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.agent.BrokerEventLoop;
-import io.epona.broker.agent.CoreSettings;
-import io.epona.broker.agent.ProducerThrottle;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.destination.DestinationPolicies;
 import io.epona.broker.message.EncodedMessage;
@@ -12,8 +9,11 @@ import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.ChunkDeadlineHeap;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;

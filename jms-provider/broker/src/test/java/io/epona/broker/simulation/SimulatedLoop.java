@@ -1,6 +1,6 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.agent.BrokerEventLoop;
+import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;

@@ -1,6 +1,6 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.agent.CoreSettings;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;

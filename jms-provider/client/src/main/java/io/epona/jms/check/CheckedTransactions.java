@@ -1,16 +1,16 @@
 package io.epona.jms.check;
 
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ResumableConnection;
-import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.xa.SessionXaBranches;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;

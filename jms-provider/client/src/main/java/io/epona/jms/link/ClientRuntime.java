@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.XaParticipantRegistry;
+import io.epona.jms.xa.XaParticipantRegistry;
 
 /**
  * The resources that connections share: the event loop and sockets, which exist while a connection needs them, and the

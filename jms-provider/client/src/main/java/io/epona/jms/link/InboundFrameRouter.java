@@ -1,10 +1,10 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.XaBranchListDecoder;
-import io.epona.jms.receive.InboundDeliveryBatch;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.InboundDeliveryBatch;
 import io.epona.jms.session.ClientFailure;
+import io.epona.jms.xa.XaBranchListDecoder;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;

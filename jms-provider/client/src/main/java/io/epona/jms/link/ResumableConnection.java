@@ -1,19 +1,19 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.XaSessionTransport;
-import io.epona.jms.branch.XaParticipantRegistry;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientFailure;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.SessionLinkPhase;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionLinkPhase;
 import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.xa.XaParticipantRegistry;
+import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.transport.IsolatedThreads;
 import io.epona.protocol.transport.ClientEventLoop;
+import io.epona.protocol.transport.IsolatedThreads;
 import io.epona.protocol.transport.Transports;
 import jakarta.jms.JMSException;
 import java.security.SecureRandom;

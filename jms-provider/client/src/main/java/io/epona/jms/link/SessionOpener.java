@@ -1,15 +1,15 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.XaWorkLog;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.LostDelivery;
-import io.epona.jms.send.SendWindow;
 import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.send.SendWindow;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.SessionLinkPhase.Phase;
-import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionLinkPhase.Phase;
+import io.epona.jms.xa.XaWorkLog;
 import java.util.ArrayList;
 import java.util.List;
 

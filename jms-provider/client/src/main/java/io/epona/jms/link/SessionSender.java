@@ -1,14 +1,14 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.XaWorkLog;
-import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.receive.SessionTransport;
 import io.epona.jms.send.SendWindow;
-import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.XaWorkLog;
 import jakarta.jms.JMSException;
 
 /**

@@ -1,16 +1,16 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.SessionXaBranches;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerRecovery;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SessionReceiver;
-import io.epona.jms.send.SendWindow;
 import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.send.SendWindow;
 import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
+import io.epona.jms.xa.SessionXaBranches;
 import jakarta.jms.JMSException;
 import java.util.function.Function;
 

@@ -1,7 +1,7 @@
 package io.epona.jms.link;
 
-import io.epona.jms.branch.XaBranchInfo;
-import io.epona.jms.branch.SessionXaBranches;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;

@@ -1,9 +1,9 @@
 package io.epona.server.transaction;
 
-import io.epona.jms.branch.XaBranchInfo;
-import io.epona.jms.link.ResumableConnection;
-import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.wire.BranchVerb;

@@ -1,13 +1,13 @@
 package io.epona.server.transaction;
 
-import io.epona.jms.branch.XaBranchInfo;
+import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.server.shell.BrokerLoginOptions;
-import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;

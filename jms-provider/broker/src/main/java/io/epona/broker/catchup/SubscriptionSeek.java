@@ -1,0 +1,193 @@
+package io.epona.broker.catchup;
+
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueIterator;
+import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.store.MessageRewriter;
+import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One seek of a durable subscription: merges the topic's history into the subscription's backlog, in short tasks.
+ *
+ * <p>A restored message keeps its number. It therefore regains its original order, a message that is still queued is
+ * recognised, and every step can be repeated after a crash. Nothing is removed while history is read. Only if nothing
+ * was restored does the seek go forwards, and skip the messages before its start position. The subscription accepts new
+ * messages throughout, but delivers nothing until the seek ends.
+ */
+final class SubscriptionSeek {
+    private static final int TASK_LENGTH = 288 * 1024;
+    private static final int SKIP_LIMIT = 1_000;
+    private static final long DISK_PAUSE_MS = 1;
+
+    /** The longest that a caller waits for the seek to end, because requests time out. */
+    private static final long WAIT_MS = 5_000;
+
+    private final CatchUpCoordinator owner;
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final MessageQueue queue;
+    private final HistoryReader reader;
+    private final MessageRewriter rewriter = new MessageRewriter();
+    private final List<Runnable> waiters = new ArrayList<>(1);
+    private BrokerEventLoop.Timer waitTimer;
+    private int skipPriority = MessageQueue.PRIORITIES - 1;
+    private long skipNumber;
+    private boolean isRead;
+    private boolean isQueued;
+    private boolean isOver;
+    private String gap;
+
+    SubscriptionSeek(CatchUpCoordinator owner, DeliveryScheduler deliveries, MessageQueue queue, HistoryReader reader) {
+        this.owner = owner;
+        this.state = owner.state();
+        this.deliveries = deliveries;
+        this.queue = queue;
+        this.reader = reader;
+        reader.keepPinned();
+        queue.awaitedHolders().setSuspended(true);
+        owner.loop().schedule(0, this::run);
+    }
+
+    /** Runs a task when the seek has ended, or after a few seconds. */
+    void whenDone(Runnable task) {
+        if (waiters.isEmpty()) {
+            waitTimer = owner.loop().schedule(WAIT_MS, this::releaseWaiters);
+        }
+        waiters.add(task);
+    }
+
+    /** The reason for a gap in the history, or null. */
+    String gap() {
+        return gap;
+    }
+
+    private void run() {
+        if (isOver) {
+            return;
+        } else if (queue.isDiscarded()) {
+            end();
+            return;
+        } else if (owner.throttle().isDiskBusy()) {
+            owner.loop().schedule(DISK_PAUSE_MS, this::run);
+            return;
+        }
+        if (!isRead) {
+            state.effects().deferrable(true).run(this::read);
+        } else if (skipSome()) {
+            end();
+            return;
+        }
+        owner.loop().schedule(0, this::run);
+    }
+
+    private void read() {
+        try {
+            reader.refill(TASK_LENGTH);
+            state.effects().joinNext(this::merge);
+            isRead |= reader.isAtEnd();
+        } catch (JournalFailedException e) {
+            onGap(e.getMessage());
+            isRead = !reader.skipGap();
+        }
+        owner.recordProgress(CatchUpProgress.MERGED, queue, reader.number());
+    }
+
+    private void merge() {
+        while (!isRead && reader.next(Long.MAX_VALUE)) {
+            isQueued = false;
+            queue.visit(reader.number(), reader.priority(), (chunk, index) -> isQueued = true);
+            if (!isQueued) {
+                restoreMessage();
+            }
+        }
+    }
+
+    private void restoreMessage() {
+        owner.clearProgress(CatchUpProgress.SKIP_TO, queue);
+        if (owner.throttle().isDiskFull()
+                || !owner.throttle().hasRoomFor(reader.message().length())) {
+            // Waiting for room would keep consumers from draining the backlog, which may be what fills the disk.
+            onGap(owner.throttle().describeFullDisk());
+            isRead = true;
+        } else if (!owner.throttle().heap().tryCharge(HeapBudget.Use.STORAGE, HeapSizes.ENTRY)) {
+            onGap(owner.throttle()
+                    .heap()
+                    .reject(ErrorCode.RESOURCES_EXHAUSTED, HeapSizes.ENTRY)
+                    .getMessage());
+            isRead = true;
+        } else {
+            // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
+            ObservedQueue.release(queue);
+            long dueMs = reader.dueMs(owner.nowMs());
+            state.publisher().storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
+        }
+    }
+
+    /** The missing messages may have been consumed, so the seek counts as going backwards. */
+    private void onGap(String reason) {
+        gap = reason;
+        CatchUpCoordinator.logLoss(queue, reason);
+        owner.clearProgress(CatchUpProgress.SKIP_TO, queue);
+    }
+
+    /** @return whether all messages that are to be skipped have been removed */
+    private boolean skipSome() {
+        long last = state.producers().lastSequence(CatchUpProgress.SKIP_TO.producerOf(queue));
+        QueueIterator walk = new QueueIterator(queue, last, skipPriority, skipNumber);
+        ScanBudget budget = new ScanBudget();
+        budget.refill(1);
+        List<QueueEntryChunk> chunks = new ArrayList<>();
+        IntArrayList indexes = new IntArrayList();
+        while (chunks.size() < SKIP_LIMIT && walk.next(budget)) {
+            if (walk.chunk().dueMs(walk.index()) == 0) {
+                chunks.add(walk.chunk());
+                indexes.addInt(walk.index());
+            }
+        }
+        skipPriority = walk.priority();
+        skipNumber = walk.number();
+        LongArrayList removed = new LongArrayList();
+        for (int i = 0; i < chunks.size(); i++) {
+            deliveries.statistics().trace().onLeft(queue, chunks.get(i).number(indexes.getInt(i)), "removed");
+            deliveries.remove(queue, chunks.get(i), indexes.getInt(i), removed);
+        }
+        deliveries.statistics().onTaken(queue, chunks.size());
+        state.effects().messagesRemoved(queue.number(), removed, true);
+        return walk.isAtEnd();
+    }
+
+    /** Ends the seek at its current position. */
+    void end() {
+        isOver = true;
+        reader.close();
+        owner.endSeek(queue);
+        if (!queue.isDiscarded()) {
+            // Deliver only once the end is durable. After a crash the seek would resume, and restore consumed messages.
+            queue.withhold(0, state.effects().lastPosition());
+            state.destinations().targets().backlogs().index(queue);
+            queue.awaitedHolders().setSuspended(false);
+        }
+        releaseWaiters();
+    }
+
+    private void releaseWaiters() {
+        if (waitTimer != null) {
+            waitTimer.cancel();
+        }
+        List<Runnable> released = List.copyOf(waiters);
+        waiters.clear();
+        released.forEach(Runnable::run);
+    }
+}

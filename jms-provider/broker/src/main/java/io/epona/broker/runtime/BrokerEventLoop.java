@@ -1,0 +1,33 @@
+package io.epona.broker.runtime;
+
+/** The event loop on which the broker core runs. */
+public interface BrokerEventLoop {
+    /** Runs a task on the event loop after a delay. */
+    Timer schedule(long delayMs, Runnable task);
+
+    /** Requests another duty cycle after the current one. */
+    void requestCycle();
+
+    /** Sends the frames written so far, without waiting for the end of the duty cycle. */
+    default void flush() {}
+
+    /** Returns a monotonic time, for measuring intervals. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
+
+    /** Returns the sockets' usage of their budgets; all 0 for a loop without sockets. */
+    default SocketUsage socketUsage() {
+        return new SocketUsage(0, 0, 0, 0);
+    }
+
+    /** Established sockets, and the direct memory of frames that are partly received or not sent yet. */
+    record SocketUsage(long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes) {}
+
+    /** A scheduled task. */
+    @FunctionalInterface
+    interface Timer {
+        /** Prevents the task from running. */
+        void cancel();
+    }
+}

@@ -1,0 +1,41 @@
+package io.epona.broker.runtime;
+
+import java.util.List;
+import org.agrona.MutableDirectBuffer;
+
+/** The socket of one client, as the core sees it. Frames are sent at the end of the duty cycle. Event loop only. */
+public interface ClientSocket {
+    /** Starts a frame of at most this length; it is encoded at {@link #offset()}, then {@link #end} is called. */
+    MutableDirectBuffer begin(int maxLength);
+
+    /** Returns the buffer offset of the current frame's SBE header. */
+    int offset();
+
+    /** Completes the frame. The length covers the SBE header and body. */
+    void end(int length);
+
+    /** Whether the client reads fast enough for more to be sent. */
+    boolean isWritable();
+
+    /** Whether the socket budget allows a connection on this socket. Administrators have a reserve. */
+    default boolean isWithinSocketBudget(boolean isAdministrator) {
+        return true;
+    }
+
+    /** Raises the maximum frame length once the handshake is complete. */
+    void onHandshakeComplete();
+
+    /** Sends the pending frames, then closes. */
+    void close();
+
+    /** Returns when data was last read from the client, by {@link System#nanoTime}. */
+    long lastReadNs();
+
+    /** Returns the names in the client's certificate; empty if it presented none. */
+    default List<String> certificateNames() {
+        return List.of();
+    }
+
+    /** The client's address, for logs. */
+    String remoteAddress();
+}

@@ -1,0 +1,112 @@
+package io.epona.broker.runtime;
+
+import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.journal.Journal;
+import io.epona.protocol.ErrorCode;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Withholds credit from producers while the journal or the message memory is saturated, and rejects messages that do
+ * not fit on disk.
+ */
+public final class ProducerThrottle {
+    /** The size of a record beyond its message: a fixed part, and a part per queue. */
+    private static final int RECORD_OVERHEAD = 128;
+
+    private static final int QUEUE_OVERHEAD = 16;
+
+    /**
+     * Background work pauses above this many bytes not yet durable, which bounds the latency that it adds for clients.
+     */
+    private static final int BACKGROUND_LIMIT = 512 * 1024;
+
+    /** A producer that waits for credit. */
+    public interface Waiter {
+        /** Called when there is room again. */
+        void grantCredit();
+    }
+
+    private final Journal journal;
+    private final InMemoryMessageStore memory;
+    private final boolean canSpill;
+    private final HeapBudget heap;
+    private final Set<Waiter> waiting = new LinkedHashSet<>();
+
+    public ProducerThrottle(Journal journal, InMemoryMessageStore memory, CoreSettings settings, EpochClock clock) {
+        this.journal = journal;
+        this.memory = memory;
+        this.canSpill = settings.isDurable();
+        this.heap = new HeapBudget(settings.heapBudget(), memory, clock);
+    }
+
+    public HeapBudget heap() {
+        return heap;
+    }
+
+    /** Whether producers must wait. If so, the waiter is granted credit when there is room again. */
+    public boolean mustWait(Waiter waiter) {
+        boolean isClosed = isClosed();
+        if (isClosed) {
+            waiting.add(waiter);
+        }
+        return isClosed;
+    }
+
+    private boolean isClosed() {
+        return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull());
+    }
+
+    /** Whether the write backlog is large enough for background work to pause briefly. */
+    public boolean isDiskBusy() {
+        return journal.appendPosition() - journal.durablePosition() > BACKGROUND_LIMIT;
+    }
+
+    /** Whether the disk has no room for more messages, only for operations that free space. */
+    public boolean isDiskFull() {
+        return journal.isFull();
+    }
+
+    /** Whether this many bytes of messages can be written in one group, whatever the segment size. */
+    public boolean hasRoomFor(long length) {
+        return journal.hasRoomFor(length);
+    }
+
+    /** Rejects a message that needs a segment of its own if the disk has no room for one. */
+    public void checkRoomFor(StoredMessage message, int queueCount) throws RejectedException {
+        long length = message.length() + RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount;
+        if (!hasRoomFor(length)) {
+            throw new RejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, "no room for the message: length=" + length + " " + describeSpace());
+        }
+    }
+
+    public String describeSpace() {
+        return journal.describeSpace();
+    }
+
+    public String describeFullDisk() {
+        return "disk is full, consume or free space: " + describeSpace();
+    }
+
+    /** Grants credit to the waiting producers if there is room again. */
+    public void reopen() {
+        if (!waiting.isEmpty() && !isClosed()) {
+            for (Waiter waiter : waiting) {
+                waiter.grantCredit();
+            }
+            waiting.clear();
+        }
+    }
+
+    /** Returns the number of producers waiting for credit. */
+    public int waitingCount() {
+        return waiting.size();
+    }
+
+    public void forget(Waiter waiter) {
+        waiting.remove(waiter);
+    }
+}

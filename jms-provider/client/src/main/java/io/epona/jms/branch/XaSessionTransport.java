@@ -1,9 +1,0 @@
-package io.epona.jms.branch;
-
-import io.epona.jms.receive.SessionTransport;
-
-/** The connection of a session that can take part in XA branches. */
-public interface XaSessionTransport extends SessionTransport {
-    /** The registry of all sessions that may join the same branches. */
-    XaParticipantRegistry sharedBranches();
-}

@@ -1,0 +1,367 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.receive.AcknowledgementBatcher;
+import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.send.SendWindow;
+import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionLinkPhase;
+import io.epona.jms.session.SessionMonitor;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import io.epona.protocol.wire.BranchVerb;
+import jakarta.jms.JMSException;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Associates a session with XA branches. Between {@link #start} and {@link #end}, its sends and receives belong to the
+ * branch. Any thread; blocking methods are marked, and wait through an outage. Methods that end or complete a branch
+ * also ignore interrupts: an interrupted thread typically rolls back, and nobody would retry that rollback.
+ */
+public final class SessionXaBranches {
+    private final XaParticipantRegistry shared;
+    private final SessionContext context;
+    private final Owner owner;
+    private final XaSessionTransport link;
+    private final SessionConsumerSet consumers;
+    private final AcknowledgementBatcher acknowledgements;
+    private final PendingRequests requests;
+    private final EndedBranchGuard stranded = new EndedBranchGuard();
+    private final EndedBranchParts ended;
+
+    private final Set<BranchXid> suspended = new HashSet<>();
+    private final XaEndRequests ends;
+    private final XaWorkLog work;
+    private final XaRequestSender exchange;
+
+    private int lastPart;
+    /** Weak, to detect when no transaction manager can complete the session's branches any more. */
+    private volatile WeakReference<XAResource> resource = new WeakReference<>(null);
+
+    /** The callbacks into the owning session. */
+    public interface Owner {
+        /** Throws if the session has been closed at the broker. Lock held. */
+        void checkNotEnded() throws JMSException;
+
+        /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
+        void wakeConsumers();
+
+        /** Removes closed consumers whose deliveries are all settled. Lock held. */
+        void forgetSettled();
+
+        /**
+         * Called when a branch that the session took part in has completed. Blocks.
+         *
+         * @param isUndone whether it was rolled back, so that the broker has requeued what it consumed
+         */
+        void onBranchCompleted(boolean isUndone) throws JMSException;
+    }
+
+    public SessionXaBranches(
+            SessionContext context,
+            Owner owner,
+            XaSessionTransport link,
+            SendWindow sends,
+            SessionConsumerSet consumers,
+            AcknowledgementBatcher acknowledgements,
+            PendingRequests requests) {
+        this.shared = link.sharedBranches();
+        this.context = context;
+        this.owner = owner;
+        this.link = link;
+        this.consumers = consumers;
+        this.acknowledgements = acknowledgements;
+        this.requests = requests;
+        this.ended = new EndedBranchParts(consumers.fence());
+        this.work = new XaWorkLog(context, sends, ended);
+        this.ends = new XaEndRequests(context, requests);
+        this.exchange = new XaRequestSender(context, owner, requests, ends);
+    }
+
+    public XaWorkLog work() {
+        return work;
+    }
+
+    public XaRequestSender requests() {
+        return exchange;
+    }
+
+    /** Registers the XAResource through which transaction managers reach the session. */
+    public void setResource(XAResource newResource) {
+        resource = new WeakReference<>(newResource);
+    }
+
+    /** Whether a transaction manager or an application still references the session's XAResource. */
+    boolean isReachable() {
+        return resource.get() != null;
+    }
+
+    /**
+     * Throws if the transaction manager has ended the branch in which the application believes it is working. Lock
+     * held.
+     *
+     * @throws jakarta.jms.TransactionRolledBackException if so
+     */
+    public void checkBranchNotEnded() throws JMSException {
+        assert context.monitor().isHeld();
+        stranded.check();
+    }
+
+    /** Whether {@link #checkBranchNotEnded} throws. Lock held. */
+    public boolean isBranchEndedElsewhere() {
+        assert context.monitor().isHeld();
+        return stranded.isBlocked();
+    }
+
+    /** Stops {@link #checkBranchNotEnded} from throwing. */
+    public void forgetEndedBranch() {
+        context.monitor().lock();
+        try {
+            if (stranded.unblock()) {
+                owner.wakeConsumers();
+            }
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** A message listener of the session has returned. Lock held. */
+    public void onListenerReturned() {
+        assert context.monitor().isHeld();
+        stranded.onListenerReturned();
+    }
+
+    /**
+     * Associates the session with a branch. Blocks until the broker responds.
+     *
+     * @param inListener whether the caller is a message listener of the session
+     * @param timeoutMs after which the broker rolls back a new branch unless it is prepared, 0 for the broker's default
+     */
+    public void start(BranchXid xid, BranchStart kind, long timeoutMs, boolean inListener)
+            throws JMSException, XAException {
+        context.monitor().lock();
+        try {
+            checkStart(xid, kind);
+            context.monitor().await(context.phase()::isLinked, context.responseWait("start branch xid=" + xid));
+            // Messages consumed before the start belong to no branch.
+            acknowledgements.write();
+            PendingRequests.Request request = requests.addFrameless(() -> {});
+            work.setCurrent(new SessionBranchPart(xid, ++lastPart, kind, timeoutMs, request));
+            context.writer().writeAwaited(XaRequestFrames.start(context.number(), work.current()));
+            boolean isGranted = false;
+            try {
+                requests.await(request, "start branch xid=" + xid);
+                exchange.takeResponse(request).check();
+                context.monitor().checkAlive();
+                isGranted = true;
+            } finally {
+                if (!isGranted) {
+                    work.setCurrent(null);
+                }
+            }
+            suspended.remove(xid);
+            shared.add(xid, this);
+            if (stranded.onStarted(inListener)) {
+                owner.wakeConsumers();
+            }
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    private void checkStart(BranchXid xid, BranchStart kind) throws XAException {
+        if (work.current() != null) {
+            throw XaResponse.failure(
+                    XAException.XAER_PROTO, "session is already associated with an XA branch: xid=" + work.current().xid());
+        } else if (kind == BranchStart.JOIN && shared.of(xid).isEmpty()) {
+            // After a broker restart, neither process would notice that the other's part is missing.
+            throw XaResponse.failure(
+                    XAException.XAER_NOTA, "cannot join an XA branch that no session of this process has started: xid=" + xid);
+        } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
+            int code = ended.of(xid).isEmpty() ? XAException.XAER_NOTA : XAException.XAER_PROTO;
+            throw XaResponse.failure(code, "branch is not suspended: xid=" + xid);
+        }
+    }
+
+    /**
+     * Suspends or ends the association with a branch. Blocks until the broker has all its work, unless the end is
+     * early: then the call that completes the branch waits for that.
+     */
+    public void end(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
+        context.monitor().lock();
+        try {
+            boolean isEarly = false;
+            SessionBranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
+            if (part == null) {
+                part = ended.last(xid);
+                if (kind == BranchEnd.SUSPEND) {
+                    throw XaResponse.failure(
+                            XAException.XAER_PROTO, "session is not associated with this XA branch: xid=" + xid);
+                }
+                suspended.remove(xid);
+                if (kind == BranchEnd.SUCCESS) {
+                    // The broker already has the work. WildFly ends a joined part twice: when its connection closes,
+                    // and at commit.
+                    return;
+                }
+                part.endWith(kind, part.ranges(), ends.begin(false));
+            } else {
+                consumers.acknowledgeDelivered();
+                isEarly = ends.isEarly(kind);
+                part.endWith(kind, consumers.sendAcknowledgements(), ends.begin(isEarly));
+                ended.add(part);
+                work.setCurrent(null);
+                if (kind != BranchEnd.SUSPEND) {
+                    stranded.onEnded(xid);
+                    context.monitor().signalArrival();
+                }
+            }
+            if (context.phase().isLinked()) {
+                part.setEndLink(context.writer().writeAwaited(XaRequestFrames.end(context.number(), part)));
+            } else if (context.phase().is(SessionLinkPhase.Phase.REPLAYING)) {
+                work.addEndToReplay(part);
+            }
+            if (!isEarly) {
+                awaitEnd(part);
+            }
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    private void awaitEnd(SessionBranchPart part) throws JMSException, XAException {
+        requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
+        XaResponse answer = exchange.takeResponse(part.endRequest());
+        if (answer.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
+            drop(part.xid());
+        } else if (part.end() == BranchEnd.SUSPEND) {
+            suspended.add(part.xid());
+        }
+        answer.check();
+    }
+
+    /**
+     * Prepares, commits, rolls back or forgets a branch. Blocks until that is durable.
+     *
+     * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
+     */
+    public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
+        return new XaBranchCompletion(this, shared, xid).run(verb);
+    }
+
+    /**
+     * Blocks until the session is connected and the broker has its parts of the branch, or will receive them before the
+     * next frame of another session.
+     *
+     * @param requester that other session; null if the broker must already have the parts
+     * @return the number of parts, 0 if the session has failed
+     */
+    int awaitParts(BranchXid xid, SessionContext requester) throws JMSException {
+        context.monitor().lock();
+        try {
+            List<SessionBranchPart> parts = ended.of(xid);
+            if (!parts.isEmpty()) {
+                SessionMonitor monitor = context.monitor();
+                monitor.awaitUninterruptibly(
+                        () -> context.phase().isLinked() && ends.haveReachedBroker(parts, requester) || monitor.hasFailed(),
+                        context.responseWait("resume branch xid=" + xid));
+            }
+            return context.monitor().hasFailed() ? 0 : parts.size();
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    XaEndRequests ends() {
+        return ends;
+    }
+
+    /**
+     * Discards the session's work on a branch that is about to be rolled back.
+     *
+     * @return whether the session is replaying, so that the work may still reach the broker later
+     */
+    boolean dropForRollback(BranchXid xid) throws XAException {
+        context.monitor().lock();
+        try {
+            if (work.current() != null && work.current().xid().equals(xid)) {
+                throw XaResponse.failure(XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
+            }
+            drop(xid);
+            return context.phase().is(SessionLinkPhase.Phase.REPLAYING);
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** Deregisters a failed session, whose unprepared work can no longer be replayed. Lock held. */
+    public void abandon() {
+        assert context.monitor().isHeld();
+        List<BranchXid> parts = new ArrayList<>();
+        ended.forEach(part -> parts.add(part.xid()));
+        if (work.current() != null) {
+            parts.add(work.current().xid());
+        }
+        shared.remove(this, parts);
+    }
+
+    /** See {@link Owner#onBranchCompleted}. */
+    void onCompleted(boolean isUndone) throws JMSException {
+        owner.onBranchCompleted(isUndone);
+    }
+
+    SessionContext context() {
+        return context;
+    }
+
+    /** Whether the connection has failed permanently. */
+    public boolean hasFailed() {
+        context.monitor().lock();
+        try {
+            return context.monitor().hasFailed();
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** Called when the branch is prepared or completed. */
+    void settle(BranchXid xid, boolean isCommitted) {
+        context.monitor().lock();
+        try {
+            drop(xid);
+            if (isCommitted) {
+                consumers.fence().onCommitted(xid);
+            }
+            if (isCommitted && stranded.onCommitted(xid)) {
+                owner.wakeConsumers();
+            }
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** Forgets the branch's parts, which need no replay any more. Lock held. */
+    private void drop(BranchXid xid) {
+        assert context.monitor().isHeld();
+        suspended.remove(xid);
+        work.drop(xid);
+        owner.forgetSettled();
+    }
+
+    /** Lists the in-doubt and heuristically completed branches, or all branches. Blocks. */
+    public List<XaBranchInfo> list(boolean isAll) throws JMSException {
+        return exchange.list(isAll);
+    }
+
+    /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
+    public long queryDefaultTimeoutMs() throws JMSException, XAException {
+        return link.queryBranchTimeoutMs();
+    }
+}

@@ -1,0 +1,62 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.send.ResendBufferArena;
+import io.epona.jms.send.SendWindow;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SessionContext;
+import java.util.ArrayDeque;
+
+/** Resends a session's unprepared XA work, in order, on a new link. Guarded by the session lock. */
+final class XaBranchResender {
+    private final SessionContext context;
+    private final SendWindow sends;
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+
+    XaBranchResender(SessionContext context, SendWindow sends) {
+        this.context = context;
+        this.sends = sends;
+    }
+
+    /** Either a frame or a message to resend; the other is null. */
+    private record Step(OutgoingFrame frame, ResendBufferArena.MessageCopy message, int sequence) {}
+
+    void clear() {
+        steps.clear();
+    }
+
+    void add(SessionBranchPart part) {
+        steps.add(new Step(XaRequestFrames.start(context.number(), part), null, 0));
+        for (int i = 0; i < part.sends().size(); i++) {
+            steps.add(new Step(null, part.sends().get(i), i + 1));
+        }
+        if (part.hasEnded()) {
+            addEnd(part);
+        }
+    }
+
+    /** Appends a send that was made during the replay. */
+    void addLastSend(SessionBranchPart part) {
+        steps.add(new Step(null, part.sends().get(part.sends().size() - 1), part.sendCount()));
+    }
+
+    /** Appends the end of a part, which may have happened during the replay. */
+    void addEnd(SessionBranchPart part) {
+        steps.add(new Step(XaRequestFrames.end(context.number(), part), null, 0));
+    }
+
+    /** Continues as far as the credit allows; returns whether the replay is complete. */
+    boolean proceed() {
+        for (Step next = steps.peek(); next != null; next = steps.peek()) {
+            if (next.message() != null && !sends.hasCredit()) {
+                return false;
+            }
+            steps.poll();
+            if (next.message() == null) {
+                context.writer().write(next.frame());
+            } else {
+                sends.writeTransacted(next.message().bytes(), next.sequence());
+            }
+        }
+        return true;
+    }
+}

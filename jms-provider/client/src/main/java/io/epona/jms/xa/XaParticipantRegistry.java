@@ -1,0 +1,75 @@
+package io.epona.jms.xa;
+
+import io.epona.protocol.BranchXid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tracks which sessions take part in which XA branch. A transaction manager may join sessions of several connections to
+ * one branch and then call only one of them. That session must find the others, to check that the broker has all their
+ * parts and to notify them of the outcome. Thread-safe; never calls into a session.
+ */
+public final class XaParticipantRegistry {
+    private final Map<BranchXid, Members> branches = new HashMap<>();
+
+    /** The participants of one branch. */
+    private static final class Members {
+        private final Set<SessionXaBranches> sessions = new LinkedHashSet<>();
+        private int lostParts;
+    }
+
+    synchronized void add(BranchXid xid, SessionXaBranches session) {
+        branches.computeIfAbsent(xid, key -> new Members()).sessions.add(session);
+    }
+
+    /** The sessions that take part in a branch, or did when it was prepared. */
+    synchronized List<SessionXaBranches> of(BranchXid xid) {
+        Members members = branches.get(xid);
+        return members == null ? List.of() : new ArrayList<>(members.sessions);
+    }
+
+    /** The number of the branch's parts that belong to failed sessions. */
+    synchronized int lostParts(BranchXid xid) {
+        Members members = branches.get(xid);
+        return members == null ? 0 : members.lostParts;
+    }
+
+    /** Removes a completed branch. */
+    synchronized void remove(BranchXid xid) {
+        branches.remove(xid);
+    }
+
+    /**
+     * Removes a failed session; its branches complete without it.
+     *
+     * @param parts the Xid of each of its parts, which will not be replayed to a restarted broker
+     */
+    synchronized void remove(SessionXaBranches session, List<BranchXid> parts) {
+        branches.forEach((xid, members) -> {
+            if (members.sessions.remove(session)) {
+                members.lostParts += Collections.frequency(parts, xid);
+            }
+        });
+        branches.values().removeIf(members -> members.sessions.isEmpty());
+    }
+
+    /**
+     * Whether any branch of this session can still be completed, through its own XAResource or another participant's.
+     */
+    public synchronized boolean canEnd(SessionXaBranches session) {
+        return branches.values().stream()
+                .filter(members -> members.sessions.contains(session))
+                .flatMap(members -> members.sessions.stream())
+                .anyMatch(member -> member.isReachable());
+    }
+
+    /** Whether the session takes part in an uncompleted branch. */
+    public synchronized boolean involves(SessionXaBranches session) {
+        return branches.values().stream().anyMatch(members -> members.sessions.contains(session));
+    }
+}

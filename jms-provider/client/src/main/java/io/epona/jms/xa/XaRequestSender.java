@@ -1,0 +1,86 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.SessionContext;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.wire.BranchVerb;
+import jakarta.jms.JMSException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.XAException;
+
+/** Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any thread. */
+public final class XaRequestSender {
+    private final SessionContext context;
+    private final SessionXaBranches.Owner owner;
+    private final PendingRequests requests;
+    private final XaEndRequests ends;
+    private final Map<Integer, XaResponse> answers = new HashMap<>();
+    private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
+
+    XaRequestSender(SessionContext context, SessionXaBranches.Owner owner, PendingRequests requests, XaEndRequests ends) {
+        this.context = context;
+        this.owner = owner;
+        this.requests = requests;
+        this.ends = ends;
+    }
+
+    /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
+    XaResponse request(BranchVerb verb, BranchXid xid, int parts) throws JMSException {
+        context.monitor().lock();
+        try {
+            owner.checkNotEnded();
+            PendingRequests.Request request =
+                    requests.beginAwaited(number -> XaRequestFrames.complete(number, context.number(), verb, xid, parts));
+            requests.awaitUninterruptibly(request, verb + " xid=" + xid);
+            return takeResponse(request);
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    List<XaBranchInfo> list(boolean isAll) throws JMSException {
+        context.monitor().lock();
+        try {
+            owner.checkNotEnded();
+            PendingRequests.Request request =
+                    requests.call(number -> XaRequestFrames.list(number, context.number(), isAll), "list branches");
+            request.throwIfRejected();
+            List<XaBranchInfo> listing = listings.remove(request.number());
+            return listing == null ? List.of() : listing;
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    XaResponse takeResponse(PendingRequests.Request request) throws JMSException {
+        request.throwIfRejected();
+        XaResponse answer = answers.remove(request.number());
+        return answer == null ? new XaResponse(XAException.XAER_RMERR, "response has no XA result") : answer;
+    }
+
+    // Called by the event loop; these methods take the lock
+
+    public void onResponse(int request, int code, String text) {
+        context.monitor().lock();
+        try {
+            if (requests.isPending(request) && !ends.isOpen(request)) {
+                answers.put(request, new XaResponse(code, text));
+            }
+            requests.complete(request, null);
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    public void onListed(int request, List<XaBranchInfo> branches) {
+        context.monitor().lock();
+        try {
+            listings.put(request, branches);
+            requests.complete(request, null);
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.epona.jms.xa;
+
+import io.epona.protocol.ErrorCode;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/**
+ * The broker's response to an XA request.
+ *
+ * @param code an {@link XAException} error code, {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
+ * @param text a human-readable reason, empty on success
+ */
+record XaResponse(int code, String text) {
+    static XAException failure(int code, String text) {
+        XAException failure = new XAException(text);
+        failure.errorCode = code;
+        return failure;
+    }
+
+    boolean isSuccess() {
+        return code == XAResource.XA_OK || code == XAResource.XA_RDONLY;
+    }
+
+    /** @throws XAException with this code, unless the request succeeded */
+    void check() throws XAException {
+        if (!isSuccess()) {
+            throw failure(code, text);
+        }
+    }
+
+    /** The response for a branch that was rolled back because it could not be completed. */
+    static XaResponse rolledBack(int code, String text) {
+        return new XaResponse(code, ErrorCode.TRANSACTION_ROLLED_BACK.label() + " " + text);
+    }
+}

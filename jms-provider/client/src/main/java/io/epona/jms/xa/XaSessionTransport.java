@@ -1,0 +1,9 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.receive.SessionTransport;
+
+/** The connection of a session that can take part in XA branches. */
+public interface XaSessionTransport extends SessionTransport {
+    /** The registry of all sessions that may join the same branches. */
+    XaParticipantRegistry sharedBranches();
+}
