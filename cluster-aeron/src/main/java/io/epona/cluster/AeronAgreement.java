@@ -4,9 +4,9 @@ import io.aeron.cluster.service.Cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncException;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.store.EffectsFormat;
 import io.epona.cluster.NodeState.Phase;
 import io.epona.cluster.files.NodeDirectory;
@@ -166,7 +166,8 @@ public final class AeronAgreement implements Agreement {
         Role role = own == null ? Role.STARTING : own.role();
         List<ClusterView.Member> members = new ArrayList<>(peers.members());
         members.add(
-                settings.node(), PeerPoller.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
+                settings.node(),
+                PeerPoller.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
         long dropped =
                 network.protection().map(DatagramProtection::droppedCount).orElse(0L);
         return Optional.of(
@@ -188,8 +189,8 @@ public final class AeronAgreement implements Agreement {
                     .orElse(NodeFormatVersions.NOT_OPEN);
             return new NodeReport(
                     raft.map(this::state)
-                            .orElseGet(() -> admission.state(
-                                    joined.filter(ClusterMembershipRunner::hasHistory).isPresent())),
+                            .orElseGet(() -> admission.state(joined.filter(ClusterMembershipRunner::hasHistory)
+                                    .isPresent())),
                     watch.health(),
                     new NodeFormatVersions(EffectsFormat.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),

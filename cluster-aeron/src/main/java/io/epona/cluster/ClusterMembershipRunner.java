@@ -6,8 +6,8 @@ import io.epona.broker.replica.JournalHead;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncException;
 import io.epona.cluster.files.PinnedFiles;
-import io.epona.cluster.log.SnapshotPolicy;
 import io.epona.cluster.log.RaftLogFiles;
+import io.epona.cluster.log.SnapshotPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -256,7 +256,8 @@ final class ClusterMembershipRunner implements AutoCloseable {
         while (isStepDownDue
                 && !isStopping()
                 && System.nanoTime() - startNs < STEP_DOWN_LIMIT_NS
-                && PeerPoller.leader(context.peers().poll(NodeReport.Query.NONE)).isEmpty()) {
+                && PeerPoller.leader(context.peers().poll(NodeReport.Query.NONE))
+                        .isEmpty()) {
             LockSupport.parkNanos(PAUSE_NS);
         }
         isStepDownDue = false;

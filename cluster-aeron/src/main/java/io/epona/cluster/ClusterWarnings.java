@@ -72,8 +72,7 @@ final class ClusterWarnings {
         }
         String differences = isLeader ? differences(own, reports) : "";
         if (otherSettings.isDue(differences) && !differences.isEmpty()) {
-            LOGGER.error(
-                    "nodes have other settings than the leader, and would behave differently: {}", differences);
+            LOGGER.error("nodes have other settings than the leader, and would behave differently: {}", differences);
         }
         if (alarm.isDue(own.alarm()) && !own.alarm().isEmpty()) {
             LOGGER.error("node keeps data that the cluster lacks; rescue or delete it: directory={}", own.alarm());

@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
-import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.OfflineReplica;
 import io.epona.broker.replica.PinnedJournal;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.cluster.NodeState.Phase;
 import io.epona.cluster.files.NodeDirectory;
 import io.epona.cluster.files.PinnedFiles;

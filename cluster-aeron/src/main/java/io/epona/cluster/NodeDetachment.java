@@ -1,13 +1,13 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.BatchAssembler;
-import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.JournalHead;
 import io.epona.broker.replica.OfflineReplica;
 import io.epona.broker.replica.ResyncException;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.log.RaftEntryDecoder;
 import io.epona.cluster.log.ProposalFrame;
+import io.epona.cluster.log.RaftEntryDecoder;
 import io.epona.cluster.log.RaftLogFiles;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.DurableFileOperations;

@@ -51,7 +51,8 @@ final class PeerConnection implements AutoCloseable {
 
     /** The effects versions that a node advertises to anybody; empty if it does not respond. */
     static Optional<NodeFormatVersions> format(ClusterMember member) {
-        try (PeerConnection call = new PeerConnection(NodeNetwork.connect(InetAddress.getByName(member.host()), member.port()))) {
+        try (PeerConnection call =
+                new PeerConnection(NodeNetwork.connect(InetAddress.getByName(member.host()), member.port()))) {
             return Optional.of(NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT)));
         } catch (IOException e) {
             LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());

@@ -26,7 +26,8 @@ final class PeerPoller implements AutoCloseable {
 
     private final NodeNetwork network;
     private final List<Peer> peers = new ArrayList<>();
-    private final ExecutorService callers = Executors.newCachedThreadPool(work -> NodeThreads.daemon("epona-peer", work));
+    private final ExecutorService callers =
+            Executors.newCachedThreadPool(work -> NodeThreads.daemon("epona-peer", work));
     private volatile List<NodeReport> latest = List.of();
     private volatile boolean isClosed;
 

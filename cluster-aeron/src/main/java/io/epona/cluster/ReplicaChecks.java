@@ -140,7 +140,8 @@ final class ReplicaChecks {
     }
 
     /** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. */
-    private void watchProgress(ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeReport> reports) {
+    private void watchProgress(
+            ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeReport> reports) {
         long nowNs = System.nanoTime();
         long position = Math.max(
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));

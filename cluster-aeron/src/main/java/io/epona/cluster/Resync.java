@@ -143,7 +143,8 @@ final class Resync {
         }
         return copy(source.get(), copied -> {
             if (copied.end() < leader.commitPosition() || copied.lastTerm() < leader.term()) {
-                throw new IOException("it is behind the leader: end=" + copied.end() + " committed=" + leader.commitPosition());
+                throw new IOException(
+                        "it is behind the leader: end=" + copied.end() + " committed=" + leader.commitPosition());
             } else if (!isConfirmed.join()) {
                 throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
             }

@@ -54,7 +54,8 @@ class FormatVersionNegotiatorTest {
         ByteArrayOutputStream response = new ByteArrayOutputStream();
         state(2).write(new DataOutputStream(response));
 
-        NodeFormatVersions format = NodeFormatVersions.read(new DataInputStream(new ByteArrayInputStream(response.toByteArray())));
+        NodeFormatVersions format =
+                NodeFormatVersions.read(new DataInputStream(new ByteArrayInputStream(response.toByteArray())));
 
         assertEquals(new NodeFormatVersions(6, 6), format);
     }

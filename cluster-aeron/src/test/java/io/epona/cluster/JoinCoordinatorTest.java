@@ -55,27 +55,29 @@ class JoinCoordinatorTest {
         PeerPoller peers = new PeerPoller(settings, network);
         opened.add(peers);
         AeronErrorLogger errors = new AeronErrorLogger(() -> {}, System::nanoTime);
-        return new JoinCoordinator(new NodeContext(settings, files, network, peers, errors, new NodeCounters()), () -> false);
+        return new JoinCoordinator(
+                new NodeContext(settings, files, network, peers, errors, new NodeCounters()), () -> false);
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
     private void open(int node, NodeState state) throws IOException {
-        opened.add(PeerRequestServer.open(members.get(node), new NodeNetwork(settings(node)), new PeerRequestServer.Node() {
-            @Override
-            public NodeReport report(NodeReport.Query query) {
-                return NodeReport.ofEarlierRelease(state, NodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
-            }
+        opened.add(PeerRequestServer.open(
+                members.get(node), new NodeNetwork(settings(node)), new PeerRequestServer.Node() {
+                    @Override
+                    public NodeReport report(NodeReport.Query query) {
+                        return NodeReport.ofEarlierRelease(state, NodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
+                    }
 
-            @Override
-            public PinnedFiles pin() throws IOException {
-                throw new IOException("no files");
-            }
+                    @Override
+                    public PinnedFiles pin() throws IOException {
+                        throw new IOException("no files");
+                    }
 
-            @Override
-            public void scrub() {
-                throw new UnsupportedOperationException("no files");
-            }
-        }));
+                    @Override
+                    public void scrub() {
+                        throw new UnsupportedOperationException("no files");
+                    }
+                }));
     }
 
     private NodeState state(int node, Phase phase) {

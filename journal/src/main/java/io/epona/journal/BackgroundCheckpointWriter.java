@@ -1,8 +1,8 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -48,8 +48,8 @@ public record JournalConfig(
         checkRange("saturationLength", saturationLength, 64 * KIB, GIB);
         checkRange("spareSegments", spareSegments, 0, 64);
         if (segmentLength % SEGMENT_UNIT != 0) {
-            throw new IllegalArgumentException(
-                    "value is not a multiple of the unit: key=segmentLength value=" + segmentLength + " multipleOf=" + SEGMENT_UNIT);
+            throw new IllegalArgumentException("value is not a multiple of the unit: key=segmentLength value="
+                    + segmentLength + " multipleOf=" + SEGMENT_UNIT);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.epona.journal;
 
+import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
-import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentHeader;

@@ -1,9 +1,9 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.FileSystemDirectory;
-import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DirectoryLockedException;
+import io.epona.journal.disk.DurableFileOperations;
+import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentHeader;
@@ -31,7 +31,10 @@ final class JournalRecovery {
     private static final int FIRST_LENGTH = 4 * 1024 * 1024;
 
     private static final List<String> TEMPORARY_FILES = List.of(
-            SegmentReserve.PREPARED_FILE, NextSegmentPreparer.SPARSE_FILE, FsyncLatencyProbe.FILE, CheckpointFormat.TEMPORARY_FILE);
+            SegmentReserve.PREPARED_FILE,
+            NextSegmentPreparer.SPARSE_FILE,
+            FsyncLatencyProbe.FILE,
+            CheckpointFormat.TEMPORARY_FILE);
 
     private final StorageDirectory disk;
     private final JournalConfig config;
@@ -65,8 +68,8 @@ final class JournalRecovery {
         if (checkpoint.isUnusable()) {
             setAside.rename(CheckpointFormat.FILE);
         }
-        List<SpareSegmentPool.Spare> spares =
-                SpareSegmentPool.find(disk, config.segmentLength(), segments.get(0).journalId());
+        List<SpareSegmentPool.Spare> spares = SpareSegmentPool.find(
+                disk, config.segmentLength(), segments.get(0).journalId());
         clearFiles(listing, spares);
         return truncateAndSync(segments, scan, spares);
     }
@@ -79,8 +82,8 @@ final class JournalRecovery {
         if (listing.next() != null) {
             clearNext(listing);
         }
-        List<String> kept =
-                new ArrayList<>(spares.stream().map(SpareSegmentPool.Spare::name).toList());
+        List<String> kept = new ArrayList<>(
+                spares.stream().map(SpareSegmentPool.Spare::name).toList());
         if (isWhole(SegmentReserve.PREPARED_FILE)) {
             kept.add(SegmentReserve.PREPARED_FILE);
         }
@@ -135,8 +138,8 @@ final class JournalRecovery {
         return new RecoveredLog(List.of(header), file, header.firstRecordPosition(), false, List.of(), false);
     }
 
-    private RecoveredLog truncateAndSync(List<SegmentHeader> segments, RecoveryScan scan, List<SpareSegmentPool.Spare> spares)
-            throws IOException {
+    private RecoveredLog truncateAndSync(
+            List<SegmentHeader> segments, RecoveryScan scan, List<SpareSegmentPool.Spare> spares) throws IOException {
         // Newest first, so that a crash in between leaves no gap.
         for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
             String name = segments.get(index).fileName();

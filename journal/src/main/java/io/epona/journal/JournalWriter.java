@@ -2,10 +2,10 @@ package io.epona.journal;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.BatchSealer;
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.PublishedPositions;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.FlightRecording;
 import io.epona.journal.timing.JournalThreading;

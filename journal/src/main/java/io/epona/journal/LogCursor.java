@@ -2,12 +2,12 @@ package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.FileWindow;
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.LogTailCache;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.JournalWriteBuffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

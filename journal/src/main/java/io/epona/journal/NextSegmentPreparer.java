@@ -1,7 +1,7 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
@@ -213,7 +213,9 @@ final class NextSegmentPreparer {
             hole.close();
         }
         if (taken != null) {
-            publish(installAsSegment(disk.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())), taken);
+            publish(
+                    installAsSegment(disk.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
+                    taken);
         } else if (reserve.hasRoom(AMPLE_SEGMENTS)) {
             publish(installAsSegment(createSparseFile(disk, config.segmentLength()), SPARSE_FILE, wanted), null);
         }
@@ -286,7 +288,8 @@ final class NextSegmentPreparer {
     }
 
     /** Syncs the header and then gives the file its segment name, so that no segment is ever seen without a header. */
-    static void installAsSegment(StorageDirectory disk, DiskFile file, String name, SegmentHeader header) throws IOException {
+    static void installAsSegment(StorageDirectory disk, DiskFile file, String name, SegmentHeader header)
+            throws IOException {
         file.write(0, header.encode());
         file.force();
         disk.rename(name, header.fileName());

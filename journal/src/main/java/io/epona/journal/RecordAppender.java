@@ -1,10 +1,10 @@
 package io.epona.journal;
 
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.LogTailCache;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.JournalWriteBuffer;
 import java.time.InstantSource;
 import org.agrona.MutableDirectBuffer;
 

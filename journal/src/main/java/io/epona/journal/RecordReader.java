@@ -1,10 +1,10 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.SegmentBlockCache;
 import io.epona.journal.segment.FileWindow;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.SegmentBlockCache;
 import io.epona.journal.segment.SegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.IOException;

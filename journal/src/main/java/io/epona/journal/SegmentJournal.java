@@ -1,17 +1,17 @@
 package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.DirectoryLock;
+import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.LogTailCache;
 import io.epona.journal.segment.RecordChecksum;
 import io.epona.journal.segment.RecordFormat;
 import io.epona.journal.segment.RecoveredLog;
 import io.epona.journal.segment.SegmentCatalog;
-import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.JournalWriteBuffer;
+import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.JournalThreading;
 import java.io.Closeable;
@@ -92,7 +92,13 @@ public final class SegmentJournal implements Journal {
     public static SegmentJournal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
         DirectoryLock lock = JournalLocks.acquire(config.directory());
-        return open(config, new FileSystemDirectory(config.directory()), lock, onRecovered, listener, JournalThreading.THREADED);
+        return open(
+                config,
+                new FileSystemDirectory(config.directory()),
+                lock,
+                onRecovered,
+                listener,
+                JournalThreading.THREADED);
     }
 
     /** Opens a journal on any {@link StorageDirectory}. Closes the lock when the journal is closed or cannot be opened. */

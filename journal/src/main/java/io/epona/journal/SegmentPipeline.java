@@ -1,11 +1,11 @@
 package io.epona.journal;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.BackgroundSyncs;
 import io.epona.journal.segment.RecoveredLog;
-import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
@@ -81,7 +81,8 @@ final class SegmentPipeline {
         syncs = new BackgroundSyncs(disk, scheduling, this::poll);
         pool = new SpareSegmentPool(log.spares());
         reserve = new SegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
-        next = new NextSegmentPreparer(disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
+        next = new NextSegmentPreparer(
+                disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
         drops = new SegmentRecycler(
                 disk, config.segmentLength(), config.spareSegments(), pool, this::requestSync, scheduling);
         busyAtNs = scheduling.nanoTime() - BUSY_NS;

@@ -60,7 +60,10 @@ class CheckpointTest {
 
     private static Reading recover(SimulatedDisk disk, boolean isAccepting) throws Exception {
         Reading reading = new Reading(isAccepting);
-        new JournalRecovery(disk, TestJournal.config().build(), reading).run().file().close();
+        new JournalRecovery(disk, TestJournal.config().build(), reading)
+                .run()
+                .file()
+                .close();
         return reading;
     }
 

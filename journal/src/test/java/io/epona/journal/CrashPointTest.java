@@ -96,7 +96,8 @@ class CrashPointTest {
         ModelStore found = new ModelStore(true);
         try {
             SimulatedDisk after = disk.afterCrash(crash);
-            RecoveredLog log = new JournalRecovery(after.copy(), TestJournal.config().build(), found).run();
+            RecoveredLog log =
+                    new JournalRecovery(after.copy(), TestJournal.config().build(), found).run();
             log.file().close();
             history.verify(log.endPosition(), confirmed, found.values);
             if (crashCount % CRASHES_PER_CONTINUATION == 0) {

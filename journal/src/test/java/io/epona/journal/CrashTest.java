@@ -85,7 +85,10 @@ class CrashTest {
     }
 
     private static void assertIsPrefix(
-            List<ExpectedRecord> recovered, List<ExpectedRecord> before, List<ExpectedRecord> durable, List<Long> groupEnds) {
+            List<ExpectedRecord> recovered,
+            List<ExpectedRecord> before,
+            List<ExpectedRecord> durable,
+            List<Long> groupEnds) {
         assertTrue(recovered.size() <= before.size(), "more than was appended");
         assertEquals(before.subList(0, recovered.size()), recovered);
         assertTrue(

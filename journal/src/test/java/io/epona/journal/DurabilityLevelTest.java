@@ -112,7 +112,9 @@ class DurabilityLevelTest {
         assertNull(FsyncLatencyProbe.warning(DurabilityLevel.FSYNC, 15_000, "ext4"));
         assertEquals("syncs do not reach a disk", FsyncLatencyProbe.warning(DurabilityLevel.FSYNC, 14_999, "ext4"));
         assertEquals("syncs do not reach a disk", FsyncLatencyProbe.warning(DurabilityLevel.FSYNC, 90_000, "tmpfs"));
-        assertEquals("a power loss may lose confirmed messages", FsyncLatencyProbe.warning(DurabilityLevel.OS, 90_000, "ext4"));
+        assertEquals(
+                "a power loss may lose confirmed messages",
+                FsyncLatencyProbe.warning(DurabilityLevel.OS, 90_000, "ext4"));
     }
 
     @Test

@@ -122,7 +122,10 @@ class GoldenFormatTest {
                 found.add(text(view.buffer(), view.offset(), view.length()));
             }
         };
-        new JournalRecovery(disk, TestJournal.config().build(), handler).run().file().close();
+        new JournalRecovery(disk, TestJournal.config().build(), handler)
+                .run()
+                .file()
+                .close();
         assertEquals(List.of("first block", "second", "behind"), found);
     }
 

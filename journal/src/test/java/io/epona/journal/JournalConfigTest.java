@@ -57,7 +57,8 @@ class JournalConfigTest {
                 IllegalArgumentException.class,
                 () -> builder().segmentLength(64 * KIB + 1).build());
 
-        assertEquals("value is not a multiple of the unit: key=segmentLength value=65537 multipleOf=4096", e.getMessage());
+        assertEquals(
+                "value is not a multiple of the unit: key=segmentLength value=65537 multipleOf=4096", e.getMessage());
     }
 
     @Test

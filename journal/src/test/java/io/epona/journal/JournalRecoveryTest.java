@@ -102,7 +102,8 @@ class JournalRecoveryTest {
         return 0;
     }
 
-    private static void assertOpensAndGoesOn(SimulatedDisk torn, List<ExpectedRecord> expected, String what) throws Exception {
+    private static void assertOpensAndGoesOn(SimulatedDisk torn, List<ExpectedRecord> expected, String what)
+            throws Exception {
         List<ExpectedRecord> all;
         try (TestJournal journal = TestJournal.open(torn)) {
             assertEquals(expected, journal.recovered, what);

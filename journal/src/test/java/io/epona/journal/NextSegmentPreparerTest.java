@@ -54,7 +54,8 @@ class NextSegmentPreparerTest {
         try (TestJournal test = open(DurabilityLevel.FSYNC)) {
             assertFalse(header(disk, SECOND).hasBegun());
             assertEquals(test.journal().appendPosition(), test.journal().logLength());
-            assertEquals(1, disk.list().stream().filter(SpareSegmentPool::isFileName).count(), "it is one of the reserve");
+            assertEquals(
+                    1, disk.list().stream().filter(SpareSegmentPool::isFileName).count(), "it is one of the reserve");
             JournalInspection inspection = JournalInspection.open(disk);
             assertEquals(1, inspection.segments().size());
             assertTrue(inspection.headlessFile().isEmpty());
@@ -220,7 +221,8 @@ class NextSegmentPreparerTest {
         assertFalse(disk.list().contains(SegmentHeader.fileName(5 * SEGMENT_LENGTH)));
         long journalId =
                 header(disk, SegmentHeader.fileName(4 * SEGMENT_LENGTH)).journalId();
-        assertTrue(SpareSegmentPool.find(disk, SEGMENT_LENGTH, journalId).stream().anyMatch(spare -> spare.formerBase() == 0));
+        assertTrue(SpareSegmentPool.find(disk, SEGMENT_LENGTH, journalId).stream()
+                .anyMatch(spare -> spare.formerBase() == 0));
     }
 
     @Test

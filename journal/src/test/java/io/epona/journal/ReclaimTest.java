@@ -169,7 +169,8 @@ class ReclaimTest {
             await(() -> test.journal().pipeline().spareCount() == expected, "spares");
         }
         assertEquals(
-                expected, disk.list().stream().filter(SpareSegmentPool::isFileName).count());
+                expected,
+                disk.list().stream().filter(SpareSegmentPool::isFileName).count());
         TestJournal.open(disk, config).close();
         assertTrue(disk.list().stream().filter(SpareSegmentPool::isFileName).count() >= spareSegments);
         JournalConfig longer = TestJournal.config().segmentLength(68 * 1024).build();

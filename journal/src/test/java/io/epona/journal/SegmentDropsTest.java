@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.segment.SegmentRecycler;
 import io.epona.journal.segment.SegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
@@ -40,7 +40,9 @@ class SegmentDropsTest {
     }
 
     private long segmentCount() {
-        return disk.list().stream().filter(name -> !SpareSegmentPool.isFileName(name)).count();
+        return disk.list().stream()
+                .filter(name -> !SpareSegmentPool.isFileName(name))
+                .count();
     }
 
     @Test
@@ -68,7 +70,8 @@ class SegmentDropsTest {
 
     @Test
     void shouldDeleteSegmentsNotRecycledInTime() throws IOException {
-        SegmentRecycler late = new SegmentRecycler(disk, SEGMENT_LENGTH, 0, pool, position -> {}, JournalThreading.THREADED);
+        SegmentRecycler late =
+                new SegmentRecycler(disk, SEGMENT_LENGTH, 0, pool, position -> {}, JournalThreading.THREADED);
         late.add(new SegmentRecycler.DroppedSegment(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
 

@@ -38,7 +38,12 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     static TestJournal open(StorageDirectory disk, JournalConfig config) throws JournalOpenException {
         TestJournal test = new TestJournal();
         test.journal = SegmentJournal.open(
-                config, disk, () -> {}, view -> test.recovered.add(ExpectedRecord.of(view)), test, JournalThreading.THREADED);
+                config,
+                disk,
+                () -> {},
+                view -> test.recovered.add(ExpectedRecord.of(view)),
+                test,
+                JournalThreading.THREADED);
         return test;
     }
 

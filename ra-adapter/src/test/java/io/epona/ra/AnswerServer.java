@@ -2,8 +2,8 @@ package io.epona.ra;
 
 import io.epona.demo.appserver.ApplicationServer;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.perf.provider.ProviderPresets;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ProviderPresets;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +42,8 @@ final class AnswerServer implements AutoCloseable {
      * @param descriptor the bean's
      * @param commands what configures the server further
      */
-    void start(ApplicationServerDemoSettings built, String descriptor, String commands) throws IOException, InterruptedException {
+    void start(ApplicationServerDemoSettings built, String descriptor, String commands)
+            throws IOException, InterruptedException {
         String own =
                 Files.readString(RESOURCES.resolve(provider.equals("epona") ? "wildfly.cli" : "figures/artemis.cli"));
         ApplicationServerDemoSettings settings = new ApplicationServerDemoSettings(

@@ -86,7 +86,8 @@ class LedgerIT {
     void shouldHaveOneRowAndOneAnswerForEachOrderWhateverIsKilled() throws Exception {
         StringWriter output = new StringWriter();
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        try (OrderProcessingScenario shop = new OrderProcessingScenario(WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS))) {
+        try (OrderProcessingScenario shop =
+                new OrderProcessingScenario(WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS))) {
             shop.startBroker();
             shop.prepare();
             shop.startServer(LOOK_OFTEN);

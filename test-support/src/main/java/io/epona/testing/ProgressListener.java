@@ -48,7 +48,8 @@ public final class ProgressListener implements TestExecutionListener {
             startNs = nowNs;
             testCount = 0;
             reminder = timer.scheduleAtFixedRate(
-                    () -> MavenConsole.println(test.getDisplayName() + " still running after " + secondsSince(nowNs) + " s"),
+                    () -> MavenConsole.println(
+                            test.getDisplayName() + " still running after " + secondsSince(nowNs) + " s"),
                     REMINDER_S,
                     REMINDER_S,
                     TimeUnit.SECONDS);

@@ -1,7 +1,7 @@
 package io.epona.cluster.files;
 
-import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.ResyncException;
+import io.epona.broker.replica.ResyncFile;
 import io.epona.broker.replica.ResyncReason;
 import io.epona.cluster.log.RaftLogFiles;
 import io.epona.journal.JournalCorruptException;
@@ -165,7 +165,9 @@ public final class NodeDirectory {
         try {
             JournalInspection.open(journal);
         } catch (JournalOpenException | NoSuchFileException e) {
-            if (e instanceof JournalCorruptException || found == ResyncFile.NO_JOURNAL || found == ResyncFile.UNREADABLE) {
+            if (e instanceof JournalCorruptException
+                    || found == ResyncFile.NO_JOURNAL
+                    || found == ResyncFile.UNREADABLE) {
                 throw new ResyncException(ResyncReason.JOURNAL_DAMAGED, e.getMessage(), e);
             }
         }

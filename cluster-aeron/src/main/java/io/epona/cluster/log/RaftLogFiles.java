@@ -164,7 +164,8 @@ public final class RaftLogFiles {
     }
 
     private static boolean isComplete(ArchiveRecording snapshot) throws IOException {
-        return snapshot.stop() > 0 && new RecordingFrameScanner(snapshot).run(0, snapshot.stop(), IGNORE) == snapshot.stop();
+        return snapshot.stop() > 0
+                && new RecordingFrameScanner(snapshot).run(0, snapshot.stop(), IGNORE) == snapshot.stop();
     }
 
     /** Finds the end of the log. Changes nothing. */
@@ -253,7 +254,8 @@ public final class RaftLogFiles {
     public long scrub(long limit, IntConsumer onProgress) throws IOException {
         return log == null
                 ? limit
-                : new RecordingFrameScanner(log).run(log.start(), limit, (frame, end) -> onProgress.accept(frame.frameLength()));
+                : new RecordingFrameScanner(log)
+                        .run(log.start(), limit, (frame, end) -> onProgress.accept(frame.frameLength()));
     }
 
     /** Reads the entries from a position on as far as they are valid, committed or not. */

@@ -121,8 +121,7 @@ final class AccessFileReloader implements AutoCloseable {
         return problem;
     }
 
-    private void apply(Users read, String trigger)
-            throws InterruptedException, ExecutionException, TimeoutException {
+    private void apply(Users read, String trigger) throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Void> isInForce = new CompletableFuture<>();
         loop.schedule(0, () -> {
             // Audit here, because the change takes effect even if the caller has stopped waiting.

@@ -124,8 +124,8 @@ public final class BrokerBuilder {
             throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
         }
         if (transactions.timeoutMs() <= 0 || transactions.outcomeRetentionMs() <= 0) {
-            throw invalid("transaction timeout and outcome retention must be positive: timeoutMs=" + transactions.timeoutMs()
-                    + " outcomeRetentionMs=" + transactions.outcomeRetentionMs());
+            throw invalid("transaction timeout and outcome retention must be positive: timeoutMs="
+                    + transactions.timeoutMs() + " outcomeRetentionMs=" + transactions.outcomeRetentionMs());
         }
         if (!usesTcp && vmName == null) {
             throw invalid("a broker without TCP needs a vmName");

@@ -43,7 +43,8 @@ final class SimulatedSession {
     /** A delivery, and by which acknowledgement, commit or branch it is settled; 0 for none. */
     private record Held(Copy message, long messageNumber, long settledBy) {}
 
-    SimulatedSession(SimulatedClient client, int number, Source source, Function<SimulatedSession, SessionScript> script) {
+    SimulatedSession(
+            SimulatedClient client, int number, Source source, Function<SimulatedSession, SessionScript> script) {
         this.client = client;
         this.random = client.random();
         this.number = number;

@@ -14,9 +14,12 @@ class UnauthenticatedBrokerTest {
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
     void shouldRequireOptInOnAReachableAddress(String host) {
         assertTrue(EponaBroker.isUnintentionallyOpen(EponaBroker.builder().host(host)));
-        assertFalse(EponaBroker.isUnintentionallyOpen(EponaBroker.builder().host(host).anonymous(true)));
-        assertFalse(EponaBroker.isUnintentionallyOpen(EponaBroker.builder().host(host).users(Path.of("users.txt"))));
-        assertFalse(EponaBroker.isUnintentionallyOpen(EponaBroker.builder().host(host).withoutTcp()));
+        assertFalse(EponaBroker.isUnintentionallyOpen(
+                EponaBroker.builder().host(host).anonymous(true)));
+        assertFalse(EponaBroker.isUnintentionallyOpen(
+                EponaBroker.builder().host(host).users(Path.of("users.txt"))));
+        assertFalse(EponaBroker.isUnintentionallyOpen(
+                EponaBroker.builder().host(host).withoutTcp()));
     }
 
     @Test

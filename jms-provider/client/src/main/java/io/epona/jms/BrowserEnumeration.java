@@ -1,7 +1,7 @@
 package io.epona.jms;
 
-import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.BrowserSnapshot;
+import io.epona.jms.receive.InboundDelivery;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.Enumeration;

@@ -28,13 +28,13 @@ final class ConnectionConsumerSet {
             throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "server session pool is null");
         } else if (maxMessages <= 0) {
             throw JmsErrors.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    "invalid number of messages: maxMessages=" + maxMessages + " minimum=1");
+                    ErrorCode.ILLEGAL_STATE, "invalid number of messages: maxMessages=" + maxMessages + " minimum=1");
         }
     }
 
     /** Opens a consumer, which takes ownership of the session. Blocks until the broker has accepted it. */
-    EponaConnectionConsumer open(ClientSession session, ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
+    EponaConnectionConsumer open(
+            ClientSession session, ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         boolean isOpen = false;
         try {

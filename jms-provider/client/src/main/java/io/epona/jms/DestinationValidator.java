@@ -48,8 +48,7 @@ final class DestinationValidator {
         }
         if (destination instanceof EponaTopic topic && topic.isPattern()) {
             throw JmsErrors.of(
-                    ErrorCode.INVALID_DESTINATION,
-                    "cannot send to a wildcard topic: topic=" + destination.name());
+                    ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + destination.name());
         }
     }
 
@@ -63,7 +62,8 @@ final class DestinationValidator {
     }
 
     /** @param isNoLocal ignored for a queue */
-    static ConsumerSourceSpec source(EponaDestination destination, String selector, boolean isNoLocal) throws JMSException {
+    static ConsumerSourceSpec source(EponaDestination destination, String selector, boolean isNoLocal)
+            throws JMSException {
         DestinationKind kind = destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
         SubscriptionOptions terms = SubscriptionOptions.of(isNoLocal && !destination.isQueue());
         return new ConsumerSourceSpec(kind, destination.name(), "", SelectorValidator.require(selector), terms)
@@ -71,8 +71,8 @@ final class DestinationValidator {
     }
 
     /** The source of a named subscription. */
-    static ConsumerSourceSpec subscription(EponaDestination topic, String name, String selector, SubscriptionOptions terms)
-            throws JMSException {
+    static ConsumerSourceSpec subscription(
+            EponaDestination topic, String name, String selector, SubscriptionOptions terms) throws JMSException {
         if (topic.isQueue()) {
             throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, "subscription needs a topic: destination=" + topic);
         }

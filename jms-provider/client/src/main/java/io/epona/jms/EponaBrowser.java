@@ -43,7 +43,8 @@ final class EponaBrowser implements QueueBrowser {
     @Override
     public Enumeration<Message> getEnumeration() throws JMSException {
         checkOpen();
-        return new BrowserEnumeration(this, session, session.protocolSession().browsing().snapshot(queue.name(), selector));
+        return new BrowserEnumeration(
+                this, session, session.protocolSession().browsing().snapshot(queue.name(), selector));
     }
 
     boolean isClosed() {

@@ -1,9 +1,9 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ExceptionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
@@ -64,7 +64,8 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     /** Connects to a broker. Blocks for at most the connect timeout per host. */
-    static EponaConnection open(ConnectTarget target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
+    static EponaConnection open(ConnectTarget target, EponaRuntime runtime, MessagingDomain domain)
+            throws JMSException {
         EponaConnection connection = new EponaConnection(target, runtime, domain);
         boolean isOpen = false;
         try {
@@ -191,12 +192,14 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.QUEUES);
+        return open(
+                isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.QUEUES);
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.TOPICS);
+        return open(
+                isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.TOPICS);
     }
 
     EponaSession open(int mode, MessagingDomain sessionDomain) throws JMSException {
@@ -298,7 +301,8 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
-    private ConnectionConsumer consumer(ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages) throws JMSException {
+    private ConnectionConsumer consumer(ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
+            throws JMSException {
         ConnectionConsumerSet.require(pool, maxMessages);
         use();
         ClientSession session = link.openSession(false);
@@ -313,10 +317,16 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     private ConnectionConsumer consumer(
-            Topic topic, String name, String selector, SubscriptionOptions terms, ServerSessionPool pool, int maxMessages)
+            Topic topic,
+            String name,
+            String selector,
+            SubscriptionOptions terms,
+            ServerSessionPool pool,
+            int maxMessages)
             throws JMSException {
         checkOpen();
-        ConsumerSourceSpec source = DestinationValidator.subscription(DestinationValidator.require(topic), name, selector, terms);
+        ConsumerSourceSpec source =
+                DestinationValidator.subscription(DestinationValidator.require(topic), name, selector, terms);
         return consumer(source, pool, maxMessages);
     }
 
@@ -327,7 +337,10 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     public ConnectionConsumer createConnectionConsumer(
             Destination destination, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
         checkOpen();
-        return consumer(DestinationValidator.source(DestinationValidator.require(destination), selector, false), pool, maxMessages);
+        return consumer(
+                DestinationValidator.source(DestinationValidator.require(destination), selector, false),
+                pool,
+                maxMessages);
     }
 
     @Override

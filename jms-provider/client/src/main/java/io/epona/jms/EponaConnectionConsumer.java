@@ -3,8 +3,8 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
@@ -42,7 +42,11 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
 
     /** Blocks until the broker has accepted the consumer. */
     EponaConnectionConsumer(
-            ConnectionConsumerSet owner, ClientSession protocolSession, ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
+            ConnectionConsumerSet owner,
+            ClientSession protocolSession,
+            ConsumerSourceSpec source,
+            ServerSessionPool pool,
+            int maxMessages)
             throws JMSException {
         this.owner = owner;
         this.pool = pool;
@@ -50,13 +54,18 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         this.protocolSession = protocolSession;
         this.monitor = protocolSession.monitor();
         this.loading = protocolSession.loader();
-        this.consumer =
-                protocolSession.consumers().open(protocolSession.administration().resolveStartPosition(source).loading());
+        this.consumer = protocolSession
+                .consumers()
+                .open(protocolSession
+                        .administration()
+                        .resolveStartPosition(source)
+                        .loading());
     }
 
     /** Starts the thread, which loads messages while the connection is started. */
     void start() {
-        Thread thread = new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId()));
+        Thread thread =
+                new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId()));
         thread.setDaemon(true);
         thread.start();
     }

@@ -1,8 +1,8 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.Credentials;
 import io.epona.jms.message.DeserializationFilter;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;

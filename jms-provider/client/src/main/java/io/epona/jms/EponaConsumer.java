@@ -2,14 +2,14 @@ package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.listener.ListeningConsumer;
 import io.epona.jms.listener.ListenerInvocation;
+import io.epona.jms.listener.ListeningConsumer;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.ArrivalListener;
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ConsumerSourceSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SessionReceiver;
-import io.epona.jms.receive.ConsumerSourceSpec;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -55,7 +55,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
 
     private record Received(EponaMessage message, InboundDelivery delivery) {}
 
-    EponaConsumer(JmsSessionState session, EponaDestination destination, ConsumerSourceSpec source, ClientConsumer consumer) {
+    EponaConsumer(
+            JmsSessionState session, EponaDestination destination, ConsumerSourceSpec source, ClientConsumer consumer) {
         this.session = session;
         this.destination = destination;
         this.source = source;
@@ -381,7 +382,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
         }
         try {
             Received next = takeNext(true);
-            return next == null ? null : new MessageListenerInvocation(session, this, listener, next.delivery(), next.message());
+            return next == null
+                    ? null
+                    : new MessageListenerInvocation(session, this, listener, next.delivery(), next.message());
         } catch (JMSException e) {
             LOG.warn("message could not be delivered to a listener: destination={}", destination, e);
             if (receiving.hasFailed(consumer)) {

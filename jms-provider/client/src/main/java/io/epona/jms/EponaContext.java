@@ -88,7 +88,9 @@ final class EponaContext implements JMSContext {
             if (current != null) {
                 return current;
             }
-            EponaSession opened = isExternal ? connection.openXaSession(MessagingDomain.ANY) : connection.open(mode, MessagingDomain.ANY);
+            EponaSession opened = isExternal
+                    ? connection.openXaSession(MessagingDomain.ANY)
+                    : connection.open(mode, MessagingDomain.ANY);
             try {
                 return adopt(opened);
             } catch (JMSException closed) {

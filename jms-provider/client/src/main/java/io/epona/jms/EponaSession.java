@@ -267,7 +267,8 @@ final class EponaSession implements QueueSession, TopicSession {
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createDurableSubscriber");
-        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
+        return core.openConsumer(
+                DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
     }
 
     @Override
@@ -279,7 +280,8 @@ final class EponaSession implements QueueSession, TopicSession {
     public MessageConsumer createDurableConsumer(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createDurableConsumer");
-        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
+        return core.openConsumer(
+                DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
     }
 
     @Override
@@ -301,7 +303,8 @@ final class EponaSession implements QueueSession, TopicSession {
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createSharedDurableConsumer");
-        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED_DURABLE);
+        return core.openConsumer(
+                DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED_DURABLE);
     }
 
     @Override

@@ -37,7 +37,8 @@ final class EponaXAContext implements PoolableXAContext {
     @Override
     public synchronized XAResource getXAResource() {
         if (resource == null) {
-            resource = UncheckedJmsCalls.get(() -> EponaXAResource.of(context.session().core()));
+            resource = UncheckedJmsCalls.get(
+                    () -> EponaXAResource.of(context.session().core()));
         }
         return resource;
     }
@@ -54,7 +55,8 @@ final class EponaXAContext implements PoolableXAContext {
 
     @Override
     public void forgetEndedBranch() {
-        UncheckedJmsCalls.run(() -> context.session().core().protocolSession().branches().forgetEndedBranch());
+        UncheckedJmsCalls.run(
+                () -> context.session().core().protocolSession().branches().forgetEndedBranch());
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.listener.MessageListenerDispatcher;
@@ -11,8 +11,8 @@ import io.epona.jms.message.Acknowledger;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
@@ -265,7 +265,9 @@ final class JmsSessionState {
                 this,
                 destination,
                 source,
-                protocolSession.consumers().open(protocolSession.administration().resolveStartPosition(source)));
+                protocolSession
+                        .consumers()
+                        .open(protocolSession.administration().resolveStartPosition(source)));
         monitor.lock();
         try {
             if (!isClosed) {

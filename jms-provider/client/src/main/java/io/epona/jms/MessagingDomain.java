@@ -17,7 +17,8 @@ enum MessagingDomain {
     void rejectIf(MessagingDomain refused, String method) throws JMSException {
         if (this == refused) {
             throw JmsErrors.of(
-                    ErrorCode.ILLEGAL_STATE, "method not allowed in this messaging domain: method=" + method + " domain=" + this);
+                    ErrorCode.ILLEGAL_STATE,
+                    "method not allowed in this messaging domain: method=" + method + " domain=" + this);
         }
     }
 }

@@ -20,8 +20,7 @@ final class SelectorValidator {
             return "";
         }
         if (!Utf8.isWellFormed(selector)) {
-            throw JmsErrors.of(
-                    ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
+            throw JmsErrors.of(ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
         }
         int length = Utf8.encode(selector).length;
         if (length > Protocol.MAX_SELECTOR_LENGTH) {

@@ -101,7 +101,8 @@ public final class FailoverDemo implements Closeable {
         for (int i = 0; i < QUEUES.size(); i++) {
             String queue = QUEUES.get(i);
             String name = "consumer-" + (i + 1);
-            crew.startConsumer(name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
+            crew.startConsumer(
+                    name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
         }
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);

@@ -1,8 +1,8 @@
 package io.epona.demo;
 
 import io.epona.cluster.AeronAgreement;
-import io.epona.cluster.ClusterMember;
 import io.epona.cluster.AeronDirectory;
+import io.epona.cluster.ClusterMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -93,7 +93,8 @@ final class LocalBrokerCluster implements KillableBroker {
      * @return its number
      */
     int awaitServing(long sinceNs) throws IOException, InterruptedException {
-        ConditionPoller.await(() -> serving(sinceNs) >= 0 || nodes.stream().noneMatch(BrokerProcess::isAlive), START_LIMIT_MS);
+        ConditionPoller.await(
+                () -> serving(sinceNs) >= 0 || nodes.stream().noneMatch(BrokerProcess::isAlive), START_LIMIT_MS);
         int node = serving(sinceNs);
         if (node < 0) {
             throw new IOException("no node became the leader: output="

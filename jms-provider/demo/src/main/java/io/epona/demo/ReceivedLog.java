@@ -55,7 +55,8 @@ final class ReceivedLog {
             while (end < count && entries[end] >= 0) {
                 end++;
             }
-            DeliverySettlement settlement = end < count ? SETTLEMENTS[(int) (entries[end] - BATCH_END)] : DeliverySettlement.UNKNOWN;
+            DeliverySettlement settlement =
+                    end < count ? SETTLEMENTS[(int) (entries[end] - BATCH_END)] : DeliverySettlement.UNKNOWN;
             for (int i = start; i < end; i++) {
                 reader.delivery((int) (entries[i] >>> Integer.SIZE), (int) entries[i], settlement);
             }

@@ -32,7 +32,8 @@ final class WorkerGroup {
      * Waits until every worker has connected: a client reconnects transparently, but its first connect must succeed.
      */
     void awaitBegun() throws InterruptedException {
-        ConditionPoller.expect("workersStart", () -> hasBegun(producers) && hasBegun(consumers) || hasFailed(), JOIN_LIMIT_MS);
+        ConditionPoller.expect(
+                "workersStart", () -> hasBegun(producers) && hasBegun(consumers) || hasFailed(), JOIN_LIMIT_MS);
     }
 
     private static boolean hasBegun(List<LoadWorker> workers) {

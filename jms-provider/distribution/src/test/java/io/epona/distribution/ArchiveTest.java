@@ -62,7 +62,8 @@ class ArchiveTest {
         try (ShellCommand broker = startBroker()) {
             String url = broker.awaitReady();
 
-            assertEquals(List.of("two horses"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
+            assertEquals(
+                    List.of("two horses"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
         }
     }
 
@@ -83,7 +84,8 @@ class ArchiveTest {
 
             ShellCommand.run(scratch, java, "-cp", home + "/javax/lib/*", program.toString(), url);
 
-            assertEquals(List.of("a cart"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
+            assertEquals(
+                    List.of("a cart"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
         }
     }
 
@@ -147,8 +149,8 @@ class ArchiveTest {
                     .formatted(port, port - 10, port - 20);
             Path settings = Files.writeString(
                     scratch.resolve("node.properties"), "\uFEFF" + members, StandardCharsets.UTF_16LE);
-            try (ShellCommand node =
-                    ShellCommand.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
+            try (ShellCommand node = ShellCommand.start(
+                    scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
                 assertNotEquals(0, node.exitCode());
                 assertTrue(
                         node.err().toString().contains("cannot listen for other nodes"), () -> "stderr=" + node.err());
@@ -166,7 +168,8 @@ class ArchiveTest {
         ServerConfiguration read = ServerConfiguration.read(Files.write(scratch.resolve("all.properties"), all));
 
         assertEquals(
-                ServerConfiguration.defaults().lines(), ServerConfiguration.read(settings).lines());
+                ServerConfiguration.defaults().lines(),
+                ServerConfiguration.read(settings).lines());
         assertEquals(
                 ServerConfiguration.defaults().destinations().policy("any"),
                 read.destinations().policy("any"));
@@ -203,7 +206,8 @@ class ArchiveTest {
     @Test
     void shouldNotSayWhoMadeItAndWhen() throws IOException, InterruptedException {
         List<String> heads =
-                ShellCommand.run(scratch, "tar", "tvzf", System.getProperty("epona.archive"), "--utc", "--numeric-owner")
+                ShellCommand.run(
+                                scratch, "tar", "tvzf", System.getProperty("epona.archive"), "--utc", "--numeric-owner")
                         .stream()
                         .map(line -> line.replaceAll("^\\S+ (\\S+) +\\d+ (\\S+ \\S+) .*", "$1 $2"))
                         .distinct()

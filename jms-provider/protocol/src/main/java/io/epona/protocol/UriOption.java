@@ -47,7 +47,8 @@ public enum UriOption {
             Integer.MAX_VALUE,
             "how long the client keeps trying to reconnect; 0: forever"),
     /** Longest time that a send waits for the broker to have room. */
-    SEND_TIMEOUT_MS("sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "how long a send blocks under backpressure; 0: forever"),
+    SEND_TIMEOUT_MS(
+            "sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "how long a send blocks under backpressure; 0: forever"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",

@@ -1,7 +1,7 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,8 @@ public final class BackgroundSyncs {
         private static final HeaderSync NONE = new HeaderSync(null, CompletableFuture.completedFuture(null));
     }
 
-    private record FinishedSegment(DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
+    private record FinishedSegment(
+            DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
 
     /** Receives the positions up to which a finished segment was synced. */
     @FunctionalInterface

@@ -40,7 +40,8 @@ public final class LogTailCache {
             long durablePosition) {
         int length = Math.max(bufferLength, minimumLength);
         evict(length, durablePosition);
-        JournalWriteBuffer buffer = length == bufferLength && !spares.isEmpty() ? spares.pop() : new JournalWriteBuffer(length);
+        JournalWriteBuffer buffer =
+                length == bufferLength && !spares.isEmpty() ? spares.pop() : new JournalWriteBuffer(length);
         buffer.reset(segmentBase, segmentLength, createdMs, position);
         if (count > 0) {
             newest().linkTo(buffer);

@@ -1,7 +1,7 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.nio.ByteBuffer;

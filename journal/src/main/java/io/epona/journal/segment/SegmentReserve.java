@@ -1,7 +1,7 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +60,11 @@ public final class SegmentReserve {
 
     /** @param isWholeFileLeft whether recovery left a full-size {@link #PREPARED_FILE} */
     public SegmentReserve(
-            StorageDirectory disk, int segmentLength, SpareSegmentPool pool, boolean isWholeFileLeft, JournalThreading scheduling) {
+            StorageDirectory disk,
+            int segmentLength,
+            SpareSegmentPool pool,
+            boolean isWholeFileLeft,
+            JournalThreading scheduling) {
         this.scheduling = scheduling;
         incompleteAtNs = scheduling.nanoTime() - FILL_DELAY_NS;
         this.isWholeFileLeft = isWholeFileLeft;

@@ -1,7 +1,7 @@
 package io.epona.journal.segment;
 
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -39,7 +39,8 @@ public final class SpareSegmentPool {
      */
     public static List<Spare> find(StorageDirectory disk, int segmentLength, long journalId) throws IOException {
         List<Spare> found = new ArrayList<>();
-        for (String name : disk.list().stream().filter(SpareSegmentPool::isFileName).toList()) {
+        for (String name :
+                disk.list().stream().filter(SpareSegmentPool::isFileName).toList()) {
             byte[] bytes = new byte[SegmentHeader.MAX_LENGTH];
             try (DiskFile file = disk.openToRead(name)) {
                 file.read(0, ByteBuffer.wrap(bytes));

@@ -65,7 +65,8 @@ class DurableFileOperationsTest {
         Path target = Files.writeString(root.resolve("users"), "old");
         List<String> seen = new ArrayList<>();
 
-        new DurableFileOperations(directory -> seen.add(directory + " " + Files.readString(target))).replace(draft, target);
+        new DurableFileOperations(directory -> seen.add(directory + " " + Files.readString(target)))
+                .replace(draft, target);
 
         assertEquals(List.of(root + " new"), seen);
         assertFalse(Files.exists(draft));

@@ -2,19 +2,19 @@ package io.epona.perf.cli;
 
 import io.epona.perf.load.DisconnectInjector;
 import io.epona.perf.load.LoadOutcome;
-import io.epona.perf.load.LoadRun;
 import io.epona.perf.load.LoadProgressListener;
+import io.epona.perf.load.LoadRun;
 import io.epona.perf.machine.HardwareLimits;
 import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.machine.ProcessUsage;
 import io.epona.perf.machine.RunTimestamps;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.JmsConnectionSupplier;
-import io.epona.perf.provider.ProxiedConnections;
-import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.result.LatencySummary;
+import io.epona.perf.provider.JmsConnectionSupplier;
+import io.epona.perf.provider.ProviderException;
+import io.epona.perf.provider.ProxiedConnections;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySummary;
 import io.epona.perf.workload.Workload;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -42,7 +42,8 @@ final class BenchmarkRunner {
      * @param data the broker's data directory
      * @param arguments the command line
      */
-    BenchmarkRunner(BenchmarkTarget target, boolean isXa, Path data, List<String> arguments) throws ProviderException, IOException {
+    BenchmarkRunner(BenchmarkTarget target, boolean isXa, Path data, List<String> arguments)
+            throws ProviderException, IOException {
         this.target = target;
         connector = target.connector(isXa);
         this.arguments = arguments;

@@ -59,10 +59,9 @@ final class BenchmarkTableCommand implements Callable<Integer> {
 
     @Option(
             names = "--turns",
-            description =
-                    "Time-slice the providers: each runs for one second while the others are suspended, so that"
-                            + " changes in machine speed affect all equally. Open-loop and footprint rows still"
-                            + " run sequentially. Needs enough memory for all providers at once.")
+            description = "Time-slice the providers: each runs for one second while the others are suspended, so that"
+                    + " changes in machine speed affect all equally. Open-loop and footprint rows still"
+                    + " run sequentially. Needs enough memory for all providers at once.")
     private boolean isInTurns;
 
     @Option(names = "--quick", description = "One short round as a smoke test; the figures are meaningless.")

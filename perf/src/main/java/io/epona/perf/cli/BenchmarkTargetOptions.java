@@ -1,10 +1,10 @@
 package io.epona.perf.cli;
 
+import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.provider.ProviderPresets;
-import io.epona.perf.provider.ProviderException;
-import io.epona.perf.provider.BenchmarkTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,8 @@ final class BenchmarkTargetOptions {
             if (provider != null) {
                 throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
             }
-            return BenchmarkTarget.connect(factory, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
+            return BenchmarkTarget.connect(
+                    factory, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
         }
         ProviderPreset preset = preset();
         if (url == null && preset.isStartable()) {
@@ -91,7 +92,8 @@ final class BenchmarkTargetOptions {
         ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
         Map<String, String> all = new LinkedHashMap<>(spec.properties());
         all.putAll(properties);
-        return BenchmarkTarget.connect(preset, new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
+        return BenchmarkTarget.connect(
+                preset, new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
     }
 
     ProviderPreset preset() throws ProviderException {

@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.report.ResultComparison;
 import io.epona.perf.report.HtmlComparisonReport;
+import io.epona.perf.report.ResultComparison;
 import io.epona.perf.result.BenchmarkResult;
 import java.io.IOException;
 import java.nio.file.Files;

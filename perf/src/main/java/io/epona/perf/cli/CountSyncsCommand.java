@@ -20,11 +20,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "syncs",
         sortOptions = false,
-        description =
-                "Runs a workload under strace and reports the broker's write and sync system calls"
-                        + " per message. This exposes a broker that claims durability but never syncs."
-                        + " Throughput and latency"
-                        + " are meaningless in this run, because strace slows the broker down.")
+        description = "Runs a workload under strace and reports the broker's write and sync system calls"
+                + " per message. This exposes a broker that claims durability but never syncs."
+                + " Throughput and latency"
+                + " are meaningless in this run, because strace slows the broker down.")
 final class CountSyncsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

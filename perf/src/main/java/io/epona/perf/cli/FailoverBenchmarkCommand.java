@@ -3,8 +3,8 @@ package io.epona.perf.cli;
 import io.epona.perf.load.LoadProgressListener.Stage;
 import io.epona.perf.load.LoadProgressListener.Tick;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.report.FigureFormat;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.workload.Workload;
@@ -29,9 +29,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "takeover",
         sortOptions = false,
-        description =
-                "Measures failover. Starts a cluster, kills the leader under load, and reports how long producers"
-                        + " and consumers stalled. Repeats this several times, restarting the killed node in between.")
+        description = "Measures failover. Starts a cluster, kills the leader under load, and reports how long producers"
+                + " and consumers stalled. Repeats this several times, restarting the killed node in between.")
 final class FailoverBenchmarkCommand implements Callable<Integer> {
     private static final int QUEUED_LENGTH = 100;
     private static final int QUEUED_BATCH = 1_000;
@@ -45,10 +44,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     @Mixin
     private WorkloadOptions workload;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "10",
-            description = "Number of failovers (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "10", description = "Number of failovers (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
@@ -69,8 +65,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
             names = "--queued",
             paramLabel = "N",
             defaultValue = "0",
-            description =
-                    "Backlog of 100-byte messages kept in another queue throughout (default: ${DEFAULT-VALUE}).")
+            description = "Backlog of 100-byte messages kept in another queue throughout (default: ${DEFAULT-VALUE}).")
     private long queued;
 
     /** The result of one failover. */
@@ -92,7 +87,9 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
             BenchmarkBrokerProcess broker = opened.broker()
                     .filter(started -> started.nodeCount() > 1)
                     .orElseThrow(() -> new PerfCommandException(
-                            PerfExitCode.USAGE, "takeover requires a cluster started by the harness: see --provider", null));
+                            PerfExitCode.USAGE,
+                            "takeover requires a cluster started by the harness: see --provider",
+                            null));
             if (queued > 0) {
                 fill(opened.connector(false));
             }
@@ -159,7 +156,8 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     }
 
     private void show(Round round) {
-        print("sent before " + FigureFormat.rate(round.sentPerS()) + "/s, longest send " + FigureFormat.ms(round.longestSendNs())
+        print("sent before " + FigureFormat.rate(round.sentPerS()) + "/s, longest send "
+                + FigureFormat.ms(round.longestSendNs())
                 + " ms, longest end-to-end " + FigureFormat.ms(round.longestDeliveryNs()) + " ms, "
                 + round.result().verification().text());
     }

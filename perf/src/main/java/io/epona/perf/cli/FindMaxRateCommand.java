@@ -3,8 +3,8 @@ package io.epona.perf.cli;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.report.FigureFormat;
 import io.epona.perf.report.TextTable;
-import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySummary;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,10 +19,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "find-max",
         sortOptions = false,
-        description =
-                "Finds the highest rate at which p99 latency stays within a bound. Starts at --rate, doubles it"
-                        + " until the bound is exceeded, then bisects. Each rate is a separate run; --warmup and"
-                        + " --duration apply to each run.")
+        description = "Finds the highest rate at which p99 latency stays within a bound. Starts at --rate, doubles it"
+                + " until the bound is exceeded, then bisects. Each rate is a separate run; --warmup and"
+                + " --duration apply to each run.")
 final class FindMaxRateCommand implements Callable<Integer> {
     private static final double NS_PER_MS = 1e6;
     private static final double DEFAULT_START = 1_000;

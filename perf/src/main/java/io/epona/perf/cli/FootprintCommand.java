@@ -3,9 +3,9 @@ package io.epona.perf.cli;
 import io.epona.perf.machine.LiveHeapProbe;
 import io.epona.perf.machine.ProcessUsage;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
+import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.provider.ProviderException;
-import io.epona.perf.provider.BenchmarkTarget;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -69,8 +69,8 @@ final class FootprintCommand implements Callable<Integer> {
     @Option(
             names = "--groups",
             defaultValue = "0",
-            description = "Number of message groups, each with one unacknowledged message"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Number of message groups, each with one unacknowledged message" + " (default: ${DEFAULT-VALUE}).")
     private int groups;
 
     @Mixin

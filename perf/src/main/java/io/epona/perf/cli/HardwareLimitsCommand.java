@@ -4,8 +4,8 @@ import io.epona.perf.machine.HardwareLimits;
 import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.report.FigureFormat;
 import io.epona.perf.report.TextTable;
-import io.epona.perf.result.ResultJson;
 import io.epona.perf.result.LatencySummary;
+import io.epona.perf.result.ResultJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +51,8 @@ final class HardwareLimitsCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             defaultValue = "0",
-            description =
-                    "Fsyncs and round trips per second, as in an open loop (idle time between them adds latency);"
-                            + " 0: back to back (default: ${DEFAULT-VALUE}).")
+            description = "Fsyncs and round trips per second, as in an open loop (idle time between them adds latency);"
+                    + " 0: back to back (default: ${DEFAULT-VALUE}).")
     private double ratePerS;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures to this JSON file.")
@@ -62,7 +61,8 @@ final class HardwareLimitsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws PerfCommandException, IOException {
         if (!(ratePerS >= 0)) {
-            throw new PerfCommandException(PerfExitCode.USAGE, "value not allowed: rate=" + ratePerS + " allowed=0..", null);
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE, "value not allowed: rate=" + ratePerS + " allowed=0..", null);
         }
         HardwareLimits limits = new HardwareLimits(data, Math.round(durationS * MS_PER_S), ratePerS);
         Map<String, Object> found = new LinkedHashMap<>();

@@ -73,6 +73,7 @@ public final class PerfCli implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing command: expected one of " + String.join(", ", spec.subcommands().keySet()));
+                "missing command: expected one of "
+                        + String.join(", ", spec.subcommands().keySet()));
     }
 }

@@ -1,18 +1,18 @@
 package io.epona.perf.cli;
 
+import io.epona.perf.load.DestinationPreloader;
+import io.epona.perf.load.HistoryReplayLoad;
 import io.epona.perf.load.LoadOutcome;
 import io.epona.perf.load.LoadRun;
-import io.epona.perf.load.HistoryReplayLoad;
-import io.epona.perf.load.DestinationPreloader;
-import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.workload.ConsumerWorkload;
-import io.epona.perf.workload.WorkloadMessages;
-import io.epona.perf.workload.WorkloadDestinations;
-import io.epona.perf.workload.ProducerWorkload;
+import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.workload.BodySizeDistribution;
-import io.epona.perf.workload.WorkloadDuration;
+import io.epona.perf.workload.ConsumerWorkload;
+import io.epona.perf.workload.ProducerWorkload;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadDestinations;
+import io.epona.perf.workload.WorkloadDuration;
+import io.epona.perf.workload.WorkloadMessages;
 import jakarta.jms.BytesMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,11 +29,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "replay",
         sortOptions = false,
-        description =
-                "Starts an Epona broker and fills a topic with retained messages. Measures how fast a"
-                        + " subscriber replays the whole history, repeatedly, on an otherwise idle broker. Then"
-                        + " measures durable"
-                        + " messages at a fixed rate on a queue, first alone, then during such a replay.")
+        description = "Starts an Epona broker and fills a topic with retained messages. Measures how fast a"
+                + " subscriber replays the whole history, repeatedly, on an otherwise idle broker. Then"
+                + " measures durable"
+                + " messages at a fixed rate on a queue, first alone, then during such a replay.")
 final class ReplayBenchmarkCommand implements Callable<Integer> {
     private static final String TOPIC = "perf_past";
     private static final double NS_PER_MS = 1e6;
@@ -56,10 +55,7 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
             description = "Number of messages in the topic (default: ${DEFAULT-VALUE}).")
     private long messages;
 
-    @Option(
-            names = "--size",
-            defaultValue = "1024",
-            description = "Body size in bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", defaultValue = "1024", description = "Body size in bytes (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
@@ -122,7 +118,8 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
                 new ConsumerWorkload(1, ConsumerWorkload.Acknowledge.AUTO, 1, true, false),
                 new WorkloadDestinations(false, 1),
                 new WorkloadMessages(BodySizeDistribution.parse("1024"), List.of(4), 0),
-                new WorkloadDuration(Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
+                new WorkloadDuration(
+                        Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
                 false,
                 0);
         return new LoadRun(connector, workload, number, tick -> {}).run();

@@ -3,9 +3,9 @@ package io.epona.perf.cli;
 import io.epona.perf.load.LoadProgressListener;
 import io.epona.perf.machine.RunTimestamps;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.report.BenchmarkTextReport;
 import io.epona.perf.report.LatencyIntervalLog;
 import io.epona.perf.report.LoadProgressPrinter;
-import io.epona.perf.report.BenchmarkTextReport;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.workload.Workload;
 import java.nio.file.Path;
@@ -48,9 +48,8 @@ final class RunWorkloadCommand implements Callable<Integer> {
     @Option(
             names = "--json",
             paramLabel = "FILE",
-            description =
-                    "Result file; the HdrHistogram log is written next to it with the extension .hlog (default: a"
-                            + " new file in the directory perf-results).")
+            description = "Result file; the HdrHistogram log is written next to it with the extension .hlog (default: a"
+                    + " new file in the directory perf-results).")
     private Path json;
 
     @Option(names = "--quiet", description = "Do not print per-second progress.")

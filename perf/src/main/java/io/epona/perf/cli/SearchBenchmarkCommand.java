@@ -1,9 +1,9 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.load.DestinationPreloader;
-import io.epona.perf.provider.JmsConnectionSupplier;
-import io.epona.perf.provider.FreePortRangeFinder;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.FreePortRangeFinder;
+import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.workload.WorkloadMessages;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -35,10 +35,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "search",
         sortOptions = false,
-        description =
-                "Starts an Epona broker, fills a queue, and measures how long the HTTP API takes"
-                        + " to find one message by id and ten by an indexed property. Then measures a consumer that"
-                        + " selects ten by that property.")
+        description = "Starts an Epona broker, fills a queue, and measures how long the HTTP API takes"
+                + " to find one message by id and ten by an indexed property. Then measures a consumer that"
+                + " selects ten by that property.")
 final class SearchBenchmarkCommand implements Callable<Integer> {
     private static final String PROPERTY = WorkloadMessages.CUSTOMER;
     private static final int PER_CUSTOMER = 10;
@@ -71,8 +70,7 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
             names = "--settle",
             paramLabel = "S",
             defaultValue = "30",
-            description =
-                    "Seconds to wait for indexing before the first search (default: ${DEFAULT-VALUE}).")
+            description = "Seconds to wait for indexing before the first search (default: ${DEFAULT-VALUE}).")
     private double settleS;
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -143,7 +141,9 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
             for (int i = 0; i < PER_CUSTOMER; i++) {
                 if (consumer.receive(TIMEOUT.toMillis()) == null) {
                     throw new PerfCommandException(
-                            PerfExitCode.NOT_VERIFIED, "too few messages received: selector=" + selector + " count=" + i, null);
+                            PerfExitCode.NOT_VERIFIED,
+                            "too few messages received: selector=" + selector + " count=" + i,
+                            null);
                 }
             }
         }

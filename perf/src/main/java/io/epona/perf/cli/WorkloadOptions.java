@@ -1,13 +1,13 @@
 package io.epona.perf.cli;
 
+import io.epona.perf.workload.BodySizeDistribution;
 import io.epona.perf.workload.ConsumerWorkload;
 import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
-import io.epona.perf.workload.WorkloadMessages;
-import io.epona.perf.workload.WorkloadDestinations;
 import io.epona.perf.workload.ProducerWorkload;
-import io.epona.perf.workload.BodySizeDistribution;
-import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadDestinations;
+import io.epona.perf.workload.WorkloadDuration;
+import io.epona.perf.workload.WorkloadMessages;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -31,9 +31,8 @@ final class WorkloadOptions {
     @Option(
             names = "--rate",
             defaultValue = "0",
-            description =
-                    "Open loop: total messages per second, whether or not the provider keeps up;"
-                            + " 0: closed loop (default: ${DEFAULT-VALUE}).")
+            description = "Open loop: total messages per second, whether or not the provider keeps up;"
+                    + " 0: closed loop (default: ${DEFAULT-VALUE}).")
     private double rate;
 
     @Option(
@@ -100,19 +99,20 @@ final class WorkloadOptions {
                     + " ${DEFAULT-VALUE}).")
     private int customers;
 
-    @Option(names = "--selectors", description = "Give each consumer a selector that matches its share of the messages.")
+    @Option(
+            names = "--selectors",
+            description = "Give each consumer a selector that matches its share of the messages.")
     private boolean usesSelectors;
 
     @Option(
             names = "--ack",
-            description = "Acknowledgement mode: ${COMPLETION-CANDIDATES} (default: AUTO, or TRANSACTED with"
-                    + " --batch).")
+            description =
+                    "Acknowledgement mode: ${COMPLETION-CANDIDATES} (default: AUTO, or TRANSACTED with" + " --batch).")
     private Acknowledge acknowledge;
 
     @Option(
             names = "--consumer-batch",
-            description =
-                    "Messages per consumer transaction or CLIENT acknowledgement (default: as --batch, or 100).")
+            description = "Messages per consumer transaction or CLIENT acknowledgement (default: as --batch, or 100).")
     private Integer consumerBatch;
 
     @Option(names = "--receive", description = "Consume with receive() instead of a MessageListener.")
@@ -127,10 +127,9 @@ final class WorkloadOptions {
             names = "--cut-every",
             paramLabel = "S",
             defaultValue = "0",
-            description =
-                    "At this interval in seconds, disconnect one consumer for 7 seconds, long enough for Epona"
-                            + " to requeue its messages. Requires transacted consumers. 0: never (default:"
-                            + " ${DEFAULT-VALUE}).")
+            description = "At this interval in seconds, disconnect one consumer for 7 seconds, long enough for Epona"
+                    + " to requeue its messages. Requires transacted consumers. 0: never (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int cutIntervalS;
 
     @Option(
@@ -157,8 +156,8 @@ final class WorkloadOptions {
             names = "--drain-timeout",
             paramLabel = "S",
             defaultValue = "20",
-            description =
-                    "Seconds without a delivery before missing messages count as lost (default:" + " ${DEFAULT-VALUE}).")
+            description = "Seconds without a delivery before missing messages count as lost (default:"
+                    + " ${DEFAULT-VALUE}).")
     private double drainS;
 
     /** @throws PerfCommandException if a value is out of range or options conflict */

@@ -69,8 +69,8 @@ final class DeliveryVerifier {
             if (isExpected(sequence, sharers) && !ledger.isInDoubt(sequence)) {
                 lost++;
                 if (examples.size() < EXAMPLE_LIMIT) {
-                    examples.add(
-                            "lost: producer=" + producer + " sequence=" + sequence + " place=" + plan.destinationIndex(sequence));
+                    examples.add("lost: producer=" + producer + " sequence=" + sequence + " place="
+                            + plan.destinationIndex(sequence));
                 }
             }
         }

@@ -37,7 +37,8 @@ public final class DestinationPreloader {
      * @param samples the number of message ids to return
      * @return the ids of that many evenly spaced messages
      */
-    public static List<String> fill(JmsConnectionSupplier connector, DestinationSupplier place, MessageSupplier recipe, long count, int samples)
+    public static List<String> fill(
+            JmsConnectionSupplier connector, DestinationSupplier place, MessageSupplier recipe, long count, int samples)
             throws JMSException {
         List<String> ids = new ArrayList<>();
         Connection connection = connector.connect();

@@ -3,8 +3,8 @@ package io.epona.perf.load;
 import io.epona.perf.load.LoadConsumer.ConsumerAssignment;
 import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.workload.MessagePlan;
-import io.epona.perf.workload.WorkloadDestinations;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadDestinations;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -26,7 +26,11 @@ final class LoadClients implements AutoCloseable {
      * @param connector creates the producers' connections
      * @param consumerConnector creates the consumers' connections
      */
-    LoadClients(JmsConnectionSupplier connector, JmsConnectionSupplier consumerConnector, LoadRunContext scope, LoadErrors faults) {
+    LoadClients(
+            JmsConnectionSupplier connector,
+            JmsConnectionSupplier consumerConnector,
+            LoadRunContext scope,
+            LoadErrors faults) {
         this.connector = connector;
         this.consumerConnector = consumerConnector;
         this.scope = scope;
@@ -42,7 +46,8 @@ final class LoadClients implements AutoCloseable {
     /** Opens all producers without starting them. */
     void openProducers(LatencyRecorder latencies, InFlightLimiter flow) throws JMSException {
         for (int number = 0; number < ledgers.size(); number++) {
-            LoadProducer.ProducerTracking books = new LoadProducer.ProducerTracking(ledgers.get(number), latencies, flow);
+            LoadProducer.ProducerTracking books =
+                    new LoadProducer.ProducerTracking(ledgers.get(number), latencies, flow);
             producers.add(LoadProducer.open(connect(connector), scope, number, books));
         }
     }

@@ -28,7 +28,11 @@ final class LoadConsumer implements AutoCloseable {
     private volatile boolean isClosed;
 
     private LoadConsumer(
-            Connection connection, LoadTransaction transaction, ConsumerWorkload consuming, DeliveryRecorder recorder, LoadErrors faults) {
+            Connection connection,
+            LoadTransaction transaction,
+            ConsumerWorkload consuming,
+            DeliveryRecorder recorder,
+            LoadErrors faults) {
         this.connection = connection;
         this.transaction = transaction;
         this.consuming = consuming;
@@ -47,13 +51,19 @@ final class LoadConsumer implements AutoCloseable {
     record ConsumerAssignment(List<Integer> places, String selector) {}
 
     /** Takes ownership of the connection. No message is delivered before {@link #start}. */
-    static LoadConsumer open(Connection connection, LoadRunContext scope, ConsumerAssignment assignment, DeliveryRecorder recorder, LoadErrors faults)
+    static LoadConsumer open(
+            Connection connection,
+            LoadRunContext scope,
+            ConsumerAssignment assignment,
+            DeliveryRecorder recorder,
+            LoadErrors faults)
             throws JMSException {
         ConsumerWorkload consuming = scope.workload().consuming();
         Session session = scope.session(connection, mode(consuming.acknowledge()));
         LoadConsumer consumer = new LoadConsumer(connection, LoadTransaction.of(session), consuming, recorder, faults);
         for (int destinationIndex : assignment.places()) {
-            MessageConsumer messages = session.createConsumer(scope.destination(session, destinationIndex), assignment.selector());
+            MessageConsumer messages =
+                    session.createConsumer(scope.destination(session, destinationIndex), assignment.selector());
             if (consuming.usesListener()) {
                 messages.setMessageListener(message -> consumer.onMessage(message, destinationIndex));
             } else {

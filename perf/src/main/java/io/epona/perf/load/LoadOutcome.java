@@ -12,4 +12,5 @@ import org.HdrHistogram.Histogram;
  * @param deliveries end-to-end latencies in nanoseconds; empty if a backlog was drained
  * @param verification whether every message arrived once and in order
  */
-public record LoadOutcome(MeasuredRates rates, Histogram sends, Histogram deliveries, VerificationResult verification) {}
+public record LoadOutcome(
+        MeasuredRates rates, Histogram sends, Histogram deliveries, VerificationResult verification) {}

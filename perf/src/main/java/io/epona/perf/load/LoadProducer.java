@@ -23,7 +23,8 @@ final class LoadProducer implements AutoCloseable {
     record ProducerTracking(SendLedger ledger, LatencyRecorder latencies, InFlightLimiter flow) {}
 
     /** Takes ownership of the connection. */
-    static LoadProducer open(Connection connection, LoadRunContext scope, int number, ProducerTracking tracking) throws JMSException {
+    static LoadProducer open(Connection connection, LoadRunContext scope, int number, ProducerTracking tracking)
+            throws JMSException {
         ProducerWorkload sending = scope.workload().sending();
         int mode = sending.batch() > 0 ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE;
         Session session = scope.session(connection, mode);
@@ -39,7 +40,10 @@ final class LoadProducer implements AutoCloseable {
             sender = new BlockingSender(outlet, ledger, latencies);
         }
         return new LoadProducer(
-                connection, sender, tracking.flow(), share(scope.workload().span().messageLimit(), number, sending));
+                connection,
+                sender,
+                tracking.flow(),
+                share(scope.workload().span().messageLimit(), number, sending));
     }
 
     private static long share(long messageLimit, int number, ProducerWorkload sending) {

@@ -1,12 +1,12 @@
 package io.epona.perf.load;
 
-import io.epona.perf.load.ThroughputMeter.Reading;
 import io.epona.perf.load.LoadProgressListener.Stage;
+import io.epona.perf.load.ThroughputMeter.Reading;
 import io.epona.perf.provider.JmsConnectionSupplier;
 import io.epona.perf.result.MeasuredRates;
 import io.epona.perf.workload.ProducerWorkload;
-import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadDuration;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,12 @@ public final class LoadRun {
      * @param number as above
      * @param watcher as above
      */
-    public LoadRun(JmsConnectionSupplier connector, JmsConnectionSupplier consumerConnector, Workload workload, int number, LoadProgressListener watcher) {
+    public LoadRun(
+            JmsConnectionSupplier connector,
+            JmsConnectionSupplier consumerConnector,
+            Workload workload,
+            int number,
+            LoadProgressListener watcher) {
         this.workload = workload;
         this.watcher = watcher;
         LoadRunContext scope = new LoadRunContext(workload, number, "perf_" + Integer.toHexString(number));

@@ -1,8 +1,8 @@
 package io.epona.perf.load;
 
-import io.epona.perf.workload.WorkloadMessages;
 import io.epona.perf.workload.MessagePlan;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadMessages;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.DeliveryMode;
@@ -56,7 +56,11 @@ final class MessageEmitter {
             producer.send(message, deliveryMode, priority, Message.DEFAULT_TIME_TO_LIVE);
         } else {
             producer.send(
-                    destinations[plan.destinationIndex(sequence)], message, deliveryMode, priority, Message.DEFAULT_TIME_TO_LIVE);
+                    destinations[plan.destinationIndex(sequence)],
+                    message,
+                    deliveryMode,
+                    priority,
+                    Message.DEFAULT_TIME_TO_LIVE);
         }
     }
 

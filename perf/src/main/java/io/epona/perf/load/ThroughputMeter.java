@@ -30,7 +30,12 @@ final class ThroughputMeter {
         }
     }
 
-    ThroughputMeter(LoadClients clients, LatencyRecorder latencies, InFlightLimiter flow, LoadProgressListener watcher, long startNs) {
+    ThroughputMeter(
+            LoadClients clients,
+            LatencyRecorder latencies,
+            InFlightLimiter flow,
+            LoadProgressListener watcher,
+            long startNs) {
         this.clients = clients;
         this.latencies = latencies;
         this.flow = flow;

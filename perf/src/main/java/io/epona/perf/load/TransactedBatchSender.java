@@ -12,7 +12,12 @@ final class TransactedBatchSender implements SendStrategy {
     private int count;
     private long nextSequence;
 
-    TransactedBatchSender(LoadTransaction transaction, MessageEmitter emitter, SendLedger ledger, LatencyRecorder latencies, int batch) {
+    TransactedBatchSender(
+            LoadTransaction transaction,
+            MessageEmitter emitter,
+            SendLedger ledger,
+            LatencyRecorder latencies,
+            int batch) {
         this.transaction = transaction;
         this.emitter = emitter;
         this.ledger = ledger;

@@ -55,6 +55,7 @@ final class ActiveMqClassicPreset implements ProviderPreset {
         String uri = "broker:(tcp://127.0.0.1:" + port + "?maximumConnections=1000)?brokerName=perf&persistent=true"
                 + "&useJmx=false&dataDirectory=" + directory.resolve("data");
         return new BrokerLaunchSpec(
-                BrokerLaunchSpec.peer(JVM, jars(), "classic", uri), Map.of("broker", uri, "store", "KahaDB", "jvm", JVM));
+                BrokerLaunchSpec.peer(JVM, jars(), "classic", uri),
+                Map.of("broker", uri, "store", "KahaDB", "jvm", JVM));
     }
 }

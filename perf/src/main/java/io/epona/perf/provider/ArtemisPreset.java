@@ -73,9 +73,10 @@ final class ArtemisPreset implements ProviderPreset {
 
     @Override
     public String description() {
-        String timeout = variant.isImmediate() ? "buffer timeout 1 µs" : "buffer timeout calibrated as by `artemis create`";
-        return "ActiveMQ Artemis " + variant.version + " with generated settings: journal " + variant.journal + ", datasync, "
-                + timeout + (isReplicated() ? ", with a replicating backup" : "");
+        String timeout =
+                variant.isImmediate() ? "buffer timeout 1 µs" : "buffer timeout calibrated as by `artemis create`";
+        return "ActiveMQ Artemis " + variant.version + " with generated settings: journal " + variant.journal
+                + ", datasync, " + timeout + (isReplicated() ? ", with a replicating backup" : "");
     }
 
     @Override
@@ -98,7 +99,8 @@ final class ArtemisPreset implements ProviderPreset {
 
     @Override
     public ConnectionFactorySpec factory(String url) throws ProviderException {
-        return ConnectionFactorySpec.of(jars(), "org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory", url);
+        return ConnectionFactorySpec.of(
+                jars(), "org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory", url);
     }
 
     @Override

@@ -41,7 +41,8 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
     private final ConnectionFactorySpec factory;
     private double readyMs;
 
-    private BenchmarkBrokerProcess(ProviderPreset preset, BrokerLaunchSpec launch, Path directory, int port, ConnectionFactorySpec factory) {
+    private BenchmarkBrokerProcess(
+            ProviderPreset preset, BrokerLaunchSpec launch, Path directory, int port, ConnectionFactorySpec factory) {
         this.preset = preset;
         this.launch = launch;
         this.directory = directory;
@@ -55,7 +56,8 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
      * @param directory an empty data directory
      * @throws ProviderException with the tail of the broker's output, if it does not start
      */
-    public static BenchmarkBrokerProcess start(ProviderPreset preset, Path directory) throws ProviderException, IOException {
+    public static BenchmarkBrokerProcess start(ProviderPreset preset, Path directory)
+            throws ProviderException, IOException {
         int port = FreePortRangeFinder.find(preset.portCount());
         BrokerLaunchSpec launch = preset.launch(directory, port);
         // Create the factory first, so that the startup time excludes loading the client.

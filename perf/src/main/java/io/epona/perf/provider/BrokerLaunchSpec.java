@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  *     listens
  * @param readyText text that a node prints once all are in sync; empty if the first client connection implies that
  */
-record BrokerLaunchSpec(List<String> command, Map<String, Object> settings, List<List<String>> others, String readyText) {
+record BrokerLaunchSpec(
+        List<String> command, Map<String, Object> settings, List<List<String>> others, String readyText) {
     private static final int FLAGS_SINCE = 24;
 
     /** For a single-process broker. */

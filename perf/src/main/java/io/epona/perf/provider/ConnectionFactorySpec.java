@@ -65,7 +65,8 @@ public record ConnectionFactorySpec(
     }
 
     private <T> T create(Class<T> type) throws ProviderException {
-        ClassLoader loader = jars.isEmpty() ? ConnectionFactorySpec.class.getClassLoader() : ProviderClassLoader.of(jars);
+        ClassLoader loader =
+                jars.isEmpty() ? ConnectionFactorySpec.class.getClassLoader() : ProviderClassLoader.of(jars);
         Thread.currentThread().setContextClassLoader(loader);
         try {
             Object factory = lookup == null ? instantiate(loader) : lookUp();
@@ -77,7 +78,8 @@ public record ConnectionFactorySpec(
         } catch (ClassNotFoundException | LinkageError e) {
             throw new ProviderException("class not loaded: class=" + className + " problem=" + e + " jars=" + jars, e);
         } catch (InvocationTargetException e) {
-            throw new ProviderException("factory threw an exception: class=" + className + " problem=" + e.getCause(), e);
+            throw new ProviderException(
+                    "factory threw an exception: class=" + className + " problem=" + e.getCause(), e);
         } catch (ReflectiveOperationException e) {
             throw new ProviderException("cannot create factory: class=" + className + " problem=" + e, e);
         } catch (NamingException e) {

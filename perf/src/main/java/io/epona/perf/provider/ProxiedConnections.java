@@ -24,8 +24,7 @@ public final class ProxiedConnections implements JmsConnectionSupplier, AutoClos
         this.spec = spec;
         Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
         if (!matcher.find()) {
-            throw new ProviderException(
-                    "cutting connections requires a URL with a host and a port: url=" + spec.url());
+            throw new ProviderException("cutting connections requires a URL with a host and a port: url=" + spec.url());
         }
         broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
     }

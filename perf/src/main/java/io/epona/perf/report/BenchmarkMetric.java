@@ -1,7 +1,7 @@
 package io.epona.perf.report;
 
-import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySummary;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -19,9 +19,12 @@ public record BenchmarkMetric(String name, boolean isRate, ToDoubleFunction<Benc
     public static List<BenchmarkMetric> all() {
         return Stream.of(
                         Stream.of(
-                                new BenchmarkMetric("sent/s", true, r -> r.rates().sentPerS()),
-                                new BenchmarkMetric("received/s", true, r -> r.rates().receivedPerS()),
-                                new BenchmarkMetric("drained/s", true, r -> r.rates().drainedPerS())),
+                                new BenchmarkMetric(
+                                        "sent/s", true, r -> r.rates().sentPerS()),
+                                new BenchmarkMetric(
+                                        "received/s", true, r -> r.rates().receivedPerS()),
+                                new BenchmarkMetric(
+                                        "drained/s", true, r -> r.rates().drainedPerS())),
                         latencies("send", BenchmarkResult::sends),
                         latencies("end to end", BenchmarkResult::deliveries))
                 .flatMap(metrics -> metrics)

@@ -1,7 +1,7 @@
 package io.epona.perf.report;
 
-import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySummary;
 import java.util.List;
 
 /** Formats the result of a run for a terminal. */
@@ -19,8 +19,12 @@ public final class BenchmarkTextReport {
         var rates = result.rates();
         StringBuilder text = new StringBuilder(result.label()).append('\n');
         text.append("sent ").append(FigureFormat.rate(rates.sentPerS())).append("/s");
-        text.append(", received ").append(FigureFormat.rate(rates.receivedPerS())).append("/s");
-        text.append(" over ").append(FigureFormat.significant(rates.measuredS())).append(" s");
+        text.append(", received ")
+                .append(FigureFormat.rate(rates.receivedPerS()))
+                .append("/s");
+        text.append(" over ")
+                .append(FigureFormat.significant(rates.measuredS()))
+                .append(" s");
         if (rates.drainedPerS() > 0) {
             text.append(", backlog drained at ")
                     .append(FigureFormat.rate(rates.drainedPerS()))

@@ -1,8 +1,8 @@
 package io.epona.perf.report;
 
-import io.epona.perf.result.ResultJson;
-import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySummary;
+import io.epona.perf.result.ResultJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,10 @@ public final class HtmlComparisonReport {
     }
 
     private static void appendPlot(
-            StringBuilder page, String title, List<BenchmarkResult> results, Function<BenchmarkResult, LatencySummary> of) {
+            StringBuilder page,
+            String title,
+            List<BenchmarkResult> results,
+            Function<BenchmarkResult, LatencySummary> of) {
         List<BenchmarkResult> filled =
                 results.stream().filter(result -> of.apply(result).count() > 0).toList();
         if (!filled.isEmpty()) {

@@ -52,7 +52,8 @@ final class PercentilePlot {
         }
         for (int decade = lowDecade; decade <= highDecade; decade++) {
             double y = y(Math.pow(10, decade));
-            svg.line(LEFT, y, WIDTH - RIGHT, y, GREY).label(LEFT - 6, y + 4, "end", FigureFormat.ms(Math.pow(10, decade)));
+            svg.line(LEFT, y, WIDTH - RIGHT, y, GREY)
+                    .label(LEFT - 6, y + 4, "end", FigureFormat.ms(Math.pow(10, decade)));
         }
         svg.label(LEFT, TOP - 6, "end", "ms");
         for (int i = 0; i < histograms.size(); i++) {

@@ -12,7 +12,8 @@ import java.util.Map;
  * @param drainedPerS the rate at which the backlog was drained; 0: no backlog
  * @param measuredS length of the interval in seconds
  */
-public record MeasuredRates(double targetPerS, double sentPerS, double receivedPerS, double drainedPerS, double measuredS) {
+public record MeasuredRates(
+        double targetPerS, double sentPerS, double receivedPerS, double drainedPerS, double measuredS) {
     /** A run more than 1% below its target rate did not measure the requested load. */
     private static final double TOLERANCE = 0.99;
 

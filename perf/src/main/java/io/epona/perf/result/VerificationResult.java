@@ -44,7 +44,8 @@ public record VerificationResult(
     public String text() {
         if (isGood()) {
             String doubt = inDoubt == 0 ? "" : ", " + inDoubt + " in doubt";
-            return "verified: " + sent + " sent, " + received + " received, nothing lost, duplicated or reordered" + doubt
+            return "verified: " + sent + " sent, " + received + " received, nothing lost, duplicated or reordered"
+                    + doubt
                     + (foreign == 0 ? "" : "; skipped " + foreign + " foreign messages")
                     + (splitGroups == 0 ? "" : "; " + splitGroups + " groups had several consumers");
         }

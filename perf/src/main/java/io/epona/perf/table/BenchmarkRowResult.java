@@ -28,8 +28,10 @@ record BenchmarkRowResult(BenchmarkRow row, Map<String, List<RunFigures>> sample
     /** How many of a contender's runs must not be quoted, with the first reason; empty if all may be. */
     String marks(String contender) {
         List<RunFigures> all = samples.getOrDefault(contender, List.of());
-        List<String> marks =
-                all.stream().map(RunFigures::mark).filter(mark -> !mark.isEmpty()).toList();
+        List<String> marks = all.stream()
+                .map(RunFigures::mark)
+                .filter(mark -> !mark.isEmpty())
+                .toList();
         return marks.isEmpty() ? "" : marks.size() + " of " + all.size() + ": " + marks.get(0);
     }
 

@@ -22,14 +22,22 @@ public final class BenchmarkRows {
                     PerformanceGoal.ratioAtMost("send p50, ms", 0.6),
                     PerformanceGoal.ratioAtMost("send p99, ms", 0.6),
                     new PerformanceGoal("send p50, ms", Kind.SYNC_AND_ROUND_TRIP, 1.25)),
-            BenchmarkRow.of("2", "durable, window 256, 1 producer, 1 consumer", "--window 256", PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
+            BenchmarkRow.of(
+                    "2",
+                    "durable, window 256, 1 producer, 1 consumer",
+                    "--window 256",
+                    PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
             BenchmarkRow.of(
                     "3",
                     "durable blocking, 64 producers, 64 consumers, one queue",
                     "--producers 64 --consumers 64",
                     PerformanceGoal.ratioAtLeast(RECEIVED, 3),
                     PerformanceGoal.ratioAtMost("send p99, ms", 1)),
-            BenchmarkRow.of("4", "non-persistent, 1 producer, 1 consumer", "--non-persistent", PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
+            BenchmarkRow.of(
+                    "4",
+                    "non-persistent, 1 producer, 1 consumer",
+                    "--non-persistent",
+                    PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
             BenchmarkRow.openLoop(
                     "5",
                     "non-persistent open loop at half of the peer's maximum",
@@ -43,8 +51,10 @@ public final class BenchmarkRows {
                     "--producers 4",
                     PerformanceGoal.ratioAtMost("end to end p50, ms", 0.5),
                     PerformanceGoal.ratioAtMost("end to end p99.9, ms", 0.3)),
-            BenchmarkRow.of("7-10", "transacted batches of 10", "--batch 10", PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
-            BenchmarkRow.of("7-100", "transacted batches of 100", "--batch 100", PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
+            BenchmarkRow.of(
+                    "7-10", "transacted batches of 10", "--batch 10", PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
+            BenchmarkRow.of(
+                    "7-100", "transacted batches of 100", "--batch 100", PerformanceGoal.ratioAtLeast(RECEIVED, 3)),
             BenchmarkRow.of(
                     "8-persistent",
                     "topic, 1 producer to 50 subscribers, persistent",

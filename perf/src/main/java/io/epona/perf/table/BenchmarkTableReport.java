@@ -27,9 +27,9 @@ final class BenchmarkTableReport {
                 }
             }
         }
-        String method =
-                "Medians of " + settings.rounds() + " alternating runs per provider, with minimum and maximum in parentheses; "
-                        + settings.durationS() + " s after " + settings.warmupS() + " s of warm-up each.\n";
+        String method = "Medians of " + settings.rounds()
+                + " alternating runs per provider, with minimum and maximum in parentheses; " + settings.durationS()
+                + " s after " + settings.warmupS() + " s of warm-up each.\n";
         return table.markdown() + "\n" + method + (marks.isEmpty() ? "" : "\n" + marks);
     }
 
@@ -57,7 +57,8 @@ final class BenchmarkTableReport {
         String own = pair.get(0);
         String peer = pair.get(1);
         MedianAndRange mine = outcome.spread(own, goal.figure());
-        MedianAndRange theirs = goal.kind().isLimit() ? outcome.limit(goal.kind()) : outcome.spread(peer, goal.figure());
+        MedianAndRange theirs =
+                goal.kind().isLimit() ? outcome.limit(goal.kind()) : outcome.spread(peer, goal.figure());
         double measure = goal.measure(mine.median(), theirs.median());
         boolean isSure = outcome.marks(own).isEmpty() && outcome.marks(peer).isEmpty();
         table.add(List.of(

@@ -48,7 +48,8 @@ public final class BenchmarkTableRun {
         this(settings, new ForkingCommandRunner(mainClass), progress, () -> floorOf(settings.data()));
     }
 
-    BenchmarkTableRun(BenchmarkTableSettings settings, PerfCommandRunner runner, Consumer<String> progress, FloorProbe probe) {
+    BenchmarkTableRun(
+            BenchmarkTableSettings settings, PerfCommandRunner runner, Consumer<String> progress, FloorProbe probe) {
         this.probe = probe;
         this.settings = settings;
         this.runner = runner;
@@ -134,7 +135,8 @@ public final class BenchmarkTableRun {
                         + " roundTripMs=" + floor.roundTripMs());
             }
             boolean isInTurns = settings.isTimeSliced() && row.canBeTimeSliced();
-            for (Map.Entry<String, RunFigures> each : (isInTurns ? runTimeSliced(row, runs) : runSequentially(runs)).entrySet()) {
+            for (Map.Entry<String, RunFigures> each :
+                    (isInTurns ? runTimeSliced(row, runs) : runSequentially(runs)).entrySet()) {
                 samples.get(each.getKey()).add(each.getValue());
                 progress.accept("row " + row.id() + " round " + round + " " + each.getKey() + ": "
                         + shown(row, each.getValue()));
@@ -163,7 +165,8 @@ public final class BenchmarkTableRun {
         return samples;
     }
 
-    private Map<String, RunFigures> runTimeSliced(BenchmarkRow row, Map<String, Run> runs) throws IOException, InterruptedException {
+    private Map<String, RunFigures> runTimeSliced(BenchmarkRow row, Map<String, Run> runs)
+            throws IOException, InterruptedException {
         int count = runs.size();
         Map<String, Future<RunFigures>> running = new LinkedHashMap<>();
         Map<String, RunFigures> samples = new LinkedHashMap<>();
@@ -204,7 +207,8 @@ public final class BenchmarkTableRun {
                 .distinct()
                 .forEach(figure -> text.append(figure)
                         .append(' ')
-                        .append(new MedianAndRange(sample.figures().getOrDefault(figure, Double.NaN), 0, 0, 1).text(figure))
+                        .append(new MedianAndRange(sample.figures().getOrDefault(figure, Double.NaN), 0, 0, 1)
+                                .text(figure))
                         .append("  "));
         return text.append(sample.mark()).toString().strip();
     }

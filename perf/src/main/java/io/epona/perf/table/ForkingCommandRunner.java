@@ -52,7 +52,9 @@ final class ForkingCommandRunner implements PerfCommandRunner {
             process.destroy();
             running.remove(process);
         }
-        return Files.exists(json) ? RunFigures.read(arguments.get(0), json) : RunFigures.failed("FAILED: " + lastLine(log));
+        return Files.exists(json)
+                ? RunFigures.read(arguments.get(0), json)
+                : RunFigures.failed("FAILED: " + lastLine(log));
     }
 
     private static String lastLine(File log) throws IOException {

@@ -1,9 +1,9 @@
 package io.epona.perf.table;
 
 import io.epona.perf.report.BenchmarkMetric;
+import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.ResultFieldReader;
 import io.epona.perf.result.ResultJson;
-import io.epona.perf.result.BenchmarkResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -26,8 +26,9 @@ public record ConsumerWorkload(
         OptionRangeCheck.require("consumers", consumers, 1, 10_000);
         OptionRangeCheck.require("consumer-batch", batch, 1, 100_000);
         if (acknowledge == Acknowledge.TRANSACTED && usesListener) {
-            throw new IllegalArgumentException("a transacted consumer requires receive(), because a listener cannot detect"
-                    + " when to commit the last batch: consume=listener ack=transacted");
+            throw new IllegalArgumentException(
+                    "a transacted consumer requires receive(), because a listener cannot detect"
+                            + " when to commit the last batch: consume=listener ack=transacted");
         }
         if (acknowledge == Acknowledge.CLIENT && usesListener) {
             throw new IllegalArgumentException("a CLIENT consumer requires receive(), because a listener cannot detect"

@@ -12,7 +12,8 @@ import java.util.Map;
  * @param isPersistent the delivery mode
  * @param inFlightLimit producers pause while this many messages are confirmed but not yet received; 0: no limit
  */
-public record ProducerWorkload(int producers, double ratePerS, int window, int batch, boolean isPersistent, int inFlightLimit) {
+public record ProducerWorkload(
+        int producers, double ratePerS, int window, int batch, boolean isPersistent, int inFlightLimit) {
     /** Checks the ranges. */
     public ProducerWorkload {
         OptionRangeCheck.require("producers", producers, 1, 10_000);

@@ -35,8 +35,9 @@ public record Workload(
             throw new IllegalArgumentException("a topic keeps no backlog for later subscribers: topic=true");
         }
         if (consuming.usesSelectors() && !destinations.isTopic() && consumers % destinations.count() != 0) {
-            throw new IllegalArgumentException("selectors require the same number of consumers on every queue: consumers="
-                    + consumers + " queues=" + destinations.count());
+            throw new IllegalArgumentException(
+                    "selectors require the same number of consumers on every queue: consumers=" + consumers + " queues="
+                            + destinations.count());
         }
         if (isXa && (sending.batch() == 0 || consuming.acknowledge() != ConsumerWorkload.Acknowledge.TRANSACTED)) {
             throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch=" + sending.batch()
@@ -44,18 +45,19 @@ public record Workload(
         }
         OptionRangeCheck.require("cut-every", cutIntervalS, 0, MAX_CUT_INTERVAL_S);
         if (cutIntervalS > 0
-                && (isXa || destinations.isTopic() || consuming.acknowledge() != ConsumerWorkload.Acknowledge.TRANSACTED)) {
-            throw new IllegalArgumentException(
-                    "disconnecting consumers requires local transactions and queues:"
-                            + " cut-every=" + cutIntervalS + " xa=" + isXa + " topic=" + destinations.isTopic() + " ack="
-                            + consuming.acknowledge());
+                && (isXa
+                        || destinations.isTopic()
+                        || consuming.acknowledge() != ConsumerWorkload.Acknowledge.TRANSACTED)) {
+            throw new IllegalArgumentException("disconnecting consumers requires local transactions and queues:"
+                    + " cut-every=" + cutIntervalS + " xa=" + isXa + " topic=" + destinations.isTopic() + " ack="
+                    + consuming.acknowledge());
         }
-        int placesOfOne = destinations.isTopic() ? destinations.count() : (destinations.count() + consumers - 1) / consumers;
+        int placesOfOne =
+                destinations.isTopic() ? destinations.count() : (destinations.count() + consumers - 1) / consumers;
         if (placesOfOne > 1 && !consuming.usesListener()) {
-            throw new IllegalArgumentException(
-                    "receive() supports only one destination per consumer; use a listener"
-                            + " for more: consume=receive destinations=" + destinations.count() + " consumers="
-                            + consumers);
+            throw new IllegalArgumentException("receive() supports only one destination per consumer; use a listener"
+                    + " for more: consume=receive destinations=" + destinations.count() + " consumers="
+                    + consumers);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.epona.perf.jmh;
 
 import io.epona.broker.queue.DeliveryTarget;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.DispatchTurn;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
-import io.epona.broker.queue.DispatchTurn;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

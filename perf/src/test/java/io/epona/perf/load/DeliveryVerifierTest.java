@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.perf.result.VerificationResult;
+import io.epona.perf.workload.BodySizeDistribution;
 import io.epona.perf.workload.ConsumerWorkload;
 import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
-import io.epona.perf.workload.WorkloadMessages;
 import io.epona.perf.workload.MessagePlan;
-import io.epona.perf.workload.WorkloadDestinations;
-import io.epona.perf.workload.BodySizeDistribution;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadDestinations;
+import io.epona.perf.workload.WorkloadMessages;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -132,7 +132,9 @@ class DeliveryVerifierTest {
 
     @Test
     void shouldExpectOnlyMessagesThatMatchTheSelector() {
-        use(Workloads.of(1).with(new WorkloadDestinations(true, 1)).with(new ConsumerWorkload(2, Acknowledge.AUTO, 1, true, true)));
+        use(Workloads.of(1)
+                .with(new WorkloadDestinations(true, 1))
+                .with(new ConsumerWorkload(2, Acknowledge.AUTO, 1, true, true)));
         send(4);
         receive(first, 0, 2);
         receive(second, 1, 3);
@@ -142,7 +144,9 @@ class DeliveryVerifierTest {
 
     @Test
     void shouldFindMessagesThatViolateTheSelector() {
-        use(Workloads.of(1).with(new WorkloadDestinations(true, 1)).with(new ConsumerWorkload(2, Acknowledge.AUTO, 1, true, true)));
+        use(Workloads.of(1)
+                .with(new WorkloadDestinations(true, 1))
+                .with(new ConsumerWorkload(2, Acknowledge.AUTO, 1, true, true)));
         send(2);
         receive(first, 0, 1);
         receive(second, 1);

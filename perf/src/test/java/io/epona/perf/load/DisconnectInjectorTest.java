@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.perf.provider.ProxiedConnections;
-import io.epona.perf.provider.ConnectionFactorySpec;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.perf.provider.ProxiedConnections;
 import io.epona.perf.workload.ConsumerWorkload;
 import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
 import io.epona.perf.workload.ProducerWorkload;
-import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.WorkloadDuration;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -30,15 +30,16 @@ class DisconnectInjectorTest {
                 .with(new ConsumerWorkload(3, Acknowledge.TRANSACTED, 5, false, false))
                 .with(new WorkloadDuration(0, 6_000, 0, false, 10_000))
                 .build();
-        Workload workload =
-                new Workload(base.sending(), base.consuming(), base.destinations(), base.content(), base.span(), false, 1);
+        Workload workload = new Workload(
+                base.sending(), base.consuming(), base.destinations(), base.content(), base.span(), false, 1);
         try (EponaBroker broker = EponaBroker.builder()
                         .inMemory()
                         .port(0)
                         .resumeGraceMs(GRACE_MS)
                         .start();
                 BenchmarkTarget target = BenchmarkTarget.connect(
-                        "epona", ConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), broker.uri()));
+                        "epona",
+                        ConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), broker.uri()));
                 ProxiedConnections detours = target.proxiedConnections()) {
             DisconnectInjector cutter = new DisconnectInjector(detours, 1, 1);
 

@@ -3,13 +3,13 @@ package io.epona.perf.load;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.perf.workload.BodySizeDistribution;
 import io.epona.perf.workload.ConsumerWorkload;
 import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
-import io.epona.perf.workload.WorkloadMessages;
-import io.epona.perf.workload.WorkloadDestinations;
 import io.epona.perf.workload.ProducerWorkload;
-import io.epona.perf.workload.BodySizeDistribution;
+import io.epona.perf.workload.WorkloadDestinations;
 import io.epona.perf.workload.WorkloadDuration;
+import io.epona.perf.workload.WorkloadMessages;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,29 +34,41 @@ class LoadRunTest extends BrokerTest {
                         "transacted",
                         small.with(new ProducerWorkload(1, 0, 0, 7, true, 0))
                                 .with(new ConsumerWorkload(1, Acknowledge.TRANSACTED, 7, false, false))),
-                Arguments.of("transactions above the in-flight limit", small.with(new ProducerWorkload(2, 0, 0, 100, true, 50))),
+                Arguments.of(
+                        "transactions above the in-flight limit",
+                        small.with(new ProducerWorkload(2, 0, 0, 100, true, 50))),
                 Arguments.of("XA", small.xa(1)),
                 Arguments.of("XA in batches", small.xa(7)),
                 Arguments.of(
-                        "CLIENT acknowledgement", small.with(new ConsumerWorkload(1, Acknowledge.CLIENT, 10, false, false))),
+                        "CLIENT acknowledgement",
+                        small.with(new ConsumerWorkload(1, Acknowledge.CLIENT, 10, false, false))),
                 Arguments.of("DUPS_OK", small.with(new ConsumerWorkload(1, Acknowledge.DUPS_OK, 1, true, false))),
                 Arguments.of("receive", small.with(new ConsumerWorkload(2, Acknowledge.AUTO, 1, false, false))),
                 Arguments.of(
                         "non-persistent",
                         small.with(new ProducerWorkload(3, 0, 0, 0, false, 100)).with(three)),
-                Arguments.of("topic", small.with(new WorkloadDestinations(true, 2)).with(three)),
+                Arguments.of(
+                        "topic", small.with(new WorkloadDestinations(true, 2)).with(three)),
                 Arguments.of(
                         "topic with selectors",
-                        small.with(new WorkloadDestinations(true, 1)).with(new ConsumerWorkload(3, Acknowledge.AUTO, 1, true, true))),
+                        small.with(new WorkloadDestinations(true, 1))
+                                .with(new ConsumerWorkload(3, Acknowledge.AUTO, 1, true, true))),
                 Arguments.of(
                         "queues with selectors",
-                        small.with(new WorkloadDestinations(false, 2)).with(new ConsumerWorkload(4, Acknowledge.AUTO, 1, true, true))),
-                Arguments.of("many queues", small.with(new WorkloadDestinations(false, 50)).with(three)),
+                        small.with(new WorkloadDestinations(false, 2))
+                                .with(new ConsumerWorkload(4, Acknowledge.AUTO, 1, true, true))),
+                Arguments.of(
+                        "many queues",
+                        small.with(new WorkloadDestinations(false, 50)).with(three)),
                 Arguments.of(
                         "sizes and priorities",
-                        small.with(new WorkloadMessages(BodySizeDistribution.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
-                Arguments.of("customers", small.with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 0, 5))),
-                Arguments.of("groups", small.with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 5))),
+                        small.with(new WorkloadMessages(
+                                BodySizeDistribution.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
+                Arguments.of(
+                        "customers",
+                        small.with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 0, 5))),
+                Arguments.of(
+                        "groups", small.with(new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 5))),
                 Arguments.of("open loop", small.with(new ProducerWorkload(2, 2_000, 0, 0, true, 0))));
     }
 

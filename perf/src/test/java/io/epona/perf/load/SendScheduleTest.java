@@ -53,7 +53,9 @@ class SendScheduleTest {
         long nowNs = System.nanoTime();
 
         assertEquals(
-                1, SendSchedule.switchingAt(nowNs + 60_000_000_000L, () -> 1, () -> 2).awaitNext());
+                1,
+                SendSchedule.switchingAt(nowNs + 60_000_000_000L, () -> 1, () -> 2)
+                        .awaitNext());
         assertEquals(2, SendSchedule.switchingAt(nowNs, () -> 1, () -> 2).awaitNext());
     }
 }

@@ -63,7 +63,8 @@ class BenchmarkTargetTest {
 
         @Override
         public BrokerLaunchSpec launch(Path directory, int port) {
-            List<String> command = BrokerLaunchSpec.java(List.of(), List.of(Path.of(System.getProperty("java.class.path"))));
+            List<String> command =
+                    BrokerLaunchSpec.java(List.of(), List.of(Path.of(System.getProperty("java.class.path"))));
             command.addAll(List.of(
                     Broker.class.getName(),
                     Integer.toString(port),

@@ -64,7 +64,9 @@ class ConnectionFactorySpecTest {
         fails("class=x.Y", new ConnectionFactorySpec(List.of(), "x.Y", null, Map.of(), null));
         fails("class=java.lang.Object", new ConnectionFactorySpec(List.of(), "java.lang.Object", null, Map.of(), null));
         fails("setters=", new ConnectionFactorySpec(List.of(), "java.lang.Object", "x", Map.of(), null));
-        fails("name=dd", new ConnectionFactorySpec(List.of(), BeanContextFactory.class.getName(), null, Map.of(), "dd"));
+        fails(
+                "name=dd",
+                new ConnectionFactorySpec(List.of(), BeanContextFactory.class.getName(), null, Map.of(), "dd"));
         fails("EPONA-1014", ConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), "http://x"));
     }
 
@@ -79,7 +81,8 @@ class ConnectionFactorySpecTest {
                 .map(Path::of)
                 .toList();
 
-        ConnectionFactory factory = ConnectionFactorySpec.of(jars, EponaConnectionFactory.class.getName(), "epona://127.0.0.1:1")
+        ConnectionFactory factory = ConnectionFactorySpec.of(
+                        jars, EponaConnectionFactory.class.getName(), "epona://127.0.0.1:1")
                 .create();
 
         assertFalse(factory instanceof EponaConnectionFactory, "the same class");

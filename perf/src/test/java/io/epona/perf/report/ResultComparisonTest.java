@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.MeasuredRates;
 import io.epona.perf.result.SampleResults;
-import io.epona.perf.result.BenchmarkResult;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -29,7 +29,8 @@ class BenchmarkResultTest {
     @Test
     void shouldRejectOtherFiles() {
         assertThrows(
-                IllegalArgumentException.class, () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "other/1"))));
+                IllegalArgumentException.class,
+                () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "other/1"))));
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class,
                 () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "epona-perf-run/1"))));
@@ -57,8 +58,8 @@ class BenchmarkResultTest {
 
     @Test
     void shouldDescribeTheError() {
-        VerificationResult bad =
-                new VerificationResult(10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
+        VerificationResult bad = new VerificationResult(
+                10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
 
         assertFalse(bad.isGood());
         assertTrue(bad.text().contains("lost=1"), bad.text());

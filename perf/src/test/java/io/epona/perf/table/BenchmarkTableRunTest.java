@@ -170,8 +170,10 @@ class BenchmarkTableRunTest {
 
     @Test
     void shouldComputeTheMedianOfAnEvenNumberOfRuns() {
-        List<RunFigures> samples =
-                List.of(new RunFigures(Map.of("x", 4.0), ""), new RunFigures(Map.of("x", 1.0), ""), RunFigures.failed("no result"));
+        List<RunFigures> samples = List.of(
+                new RunFigures(Map.of("x", 4.0), ""),
+                new RunFigures(Map.of("x", 1.0), ""),
+                RunFigures.failed("no result"));
 
         assertEquals(new MedianAndRange(2.5, 1, 4, 2), MedianAndRange.of(samples, "x"));
         assertEquals("-", MedianAndRange.of(samples, "y").text("y"));

@@ -20,7 +20,11 @@ class MessagePlanTest {
 
         Set<List<Integer>> seen = new HashSet<>();
         for (long sequence = 0; sequence < 3 * 2 * 2 * 5; sequence++) {
-            seen.add(List.of(plan.destinationIndex(sequence), plan.priority(sequence), plan.part(sequence), plan.group(sequence)));
+            seen.add(List.of(
+                    plan.destinationIndex(sequence),
+                    plan.priority(sequence),
+                    plan.part(sequence),
+                    plan.group(sequence)));
         }
 
         assertEquals(3 * 2 * 2 * 5, seen.size());

@@ -4,7 +4,13 @@ import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
 import java.util.List;
 
 /** Small workloads for tests, to be changed in one point each. */
-public record Workloads(ProducerWorkload sending, ConsumerWorkload consuming, WorkloadDestinations places, WorkloadMessages content, WorkloadDuration span, boolean isXa) {
+public record Workloads(
+        ProducerWorkload sending,
+        ConsumerWorkload consuming,
+        WorkloadDestinations places,
+        WorkloadMessages content,
+        WorkloadDuration span,
+        boolean isXa) {
     /** One producer, one consumer, one queue, small messages, at most {@code messages} of them. */
     public static Workloads of(long messages) {
         return new Workloads(

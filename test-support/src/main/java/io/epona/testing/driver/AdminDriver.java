@@ -21,7 +21,8 @@ public interface AdminDriver {
     DriverResponse reschedule(DestinationAddress queue, ModelSelector selector, long dueMs);
 
     /** @param toMs 0 for until now */
-    DriverResponse replay(DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs);
+    DriverResponse replay(
+            DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs);
 
     /** @param fromMs as in {@link ConsumerSpec} */
     DriverResponse seek(String clientId, String subscription, long fromMs);

@@ -17,7 +17,8 @@ public record ModelMessageProperties(String group, String key, String color) {
     public static final ModelMessageProperties NONE = new ModelMessageProperties(null, null, "");
 
     public static ModelMessageProperties of(Map<String, String> properties) {
-        return new ModelMessageProperties(properties.get(GROUP), properties.get(KEY), properties.getOrDefault(COLOR, ""));
+        return new ModelMessageProperties(
+                properties.get(GROUP), properties.get(KEY), properties.getOrDefault(COLOR, ""));
     }
 
     public Map<String, String> properties() {

@@ -1,9 +1,9 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,7 +71,8 @@ public final class BulkOperationsModel {
      * @return how many messages were waiting
      */
     public int reschedule(DestinationAddress queue, ModelSelector selector, long dueMs) {
-        List<ModelMessageCopy> waiting = selected(queue, selector).filter(ModelMessageCopy::isWaiting).toList();
+        List<ModelMessageCopy> waiting =
+                selected(queue, selector).filter(ModelMessageCopy::isWaiting).toList();
         for (ModelMessageCopy copy : waiting) {
             copy.dueMs = Math.max(dueMs, topology.nowMs);
             copy.arrival.dueMs = Math.max(0, dueMs);

@@ -105,7 +105,8 @@ public final class ConsumersModel {
                 "true".equals(topology.policy(source.address).text("exclusive"))
                         ? ModelQueue.Exclusivity.ON
                         : ModelQueue.Exclusivity.OFF;
-        source.exclusivity = source.isIdle() || source.exclusivity == wanted ? wanted : ModelQueue.Exclusivity.UNSETTLED;
+        source.exclusivity =
+                source.isIdle() || source.exclusivity == wanted ? wanted : ModelQueue.Exclusivity.UNSETTLED;
     }
 
     /** A subscription that is not durable ends with its last consumer. */

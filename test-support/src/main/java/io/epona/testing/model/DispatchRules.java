@@ -1,8 +1,8 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +56,8 @@ final class DispatchRules {
                 boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
                         ? verdict != Verdict.NEVER
                         : isAlone && verdict == Verdict.MUST;
-                ModelViolation.unless(!isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
+                ModelViolation.unless(
+                        !isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
             }
         }
         consumer.credit--;
@@ -89,7 +90,8 @@ final class DispatchRules {
                 && second.enteredStep == topology.step
                 && isSamePriority(first, second)
                 && !topology.unordered.contains(first);
-        return ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0 && (first.readyStep < topology.step || cameBefore);
+        return ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0
+                && (first.readyStep < topology.step || cameBefore);
     }
 
     private static boolean isSamePriority(ModelMessageCopy first, ModelMessageCopy second) {
@@ -154,7 +156,8 @@ final class DispatchRules {
         if (copy.message().labels().group() == null) {
             return verdict;
         }
-        for (ModelMessageCopy other : indexOf(consumer).unsettled(copy.message().labels().group())) {
+        for (ModelMessageCopy other :
+                indexOf(consumer).unsettled(copy.message().labels().group())) {
             boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
             boolean isAhead = ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
             boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;

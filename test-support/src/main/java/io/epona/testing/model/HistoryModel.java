@@ -1,7 +1,7 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import java.util.Comparator;
@@ -78,12 +78,14 @@ public final class HistoryModel {
      * @param toMs 0 for until now
      * @return the number of replayed messages
      */
-    public int replay(DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
+    public int replay(
+            DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
         List<MessageArrival> replayed = since(source, fromMs).stream()
                 .filter(arrival -> (toMs == 0 || arrival.timeMs < toMs) && selector.selects(arrival.message))
                 .toList();
         for (MessageArrival arrival : replayed) {
-            topology.publish(new MessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs), null);
+            topology.publish(
+                    new MessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs), null);
         }
         return replayed.size();
     }

@@ -86,7 +86,8 @@ final class MessageLifecycleModel {
             keyedDepartures.add(copy.source);
         }
         if (queue != null) {
-            MessageArrival moved = new MessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
+            MessageArrival moved =
+                    new MessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
             // A non-durable subscription may mark messages from history only as it delivers them.
             moved.isMarkOptional = copy.arrival.isMarkOptional || moved.isReplayed && !copy.source.isDurable();
             topology.unordered.addAll(topology.publish(moved, null));

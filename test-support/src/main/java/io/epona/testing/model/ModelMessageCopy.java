@@ -1,14 +1,15 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.Comparator;
 
 /** A message in one queue or subscription. */
 public final class ModelMessageCopy {
     /** The order of delivery. */
-    static final Comparator<ModelMessageCopy> DELIVERY_ORDER =
-            Comparator.comparingInt((ModelMessageCopy copy) -> -copy.message().priority()).thenComparingLong(copy -> copy.order);
+    static final Comparator<ModelMessageCopy> DELIVERY_ORDER = Comparator.comparingInt(
+                    (ModelMessageCopy copy) -> -copy.message().priority())
+            .thenComparingLong(copy -> copy.order);
 
     /** From the oldest to the newest, for limits and last values. */
     static final Comparator<ModelMessageCopy> ARRIVAL_ORDER =

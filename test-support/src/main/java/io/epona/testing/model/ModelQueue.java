@@ -1,7 +1,7 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;

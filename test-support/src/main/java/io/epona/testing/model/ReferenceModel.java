@@ -1,12 +1,12 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DestinationState;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -103,7 +103,8 @@ public final class ReferenceModel {
     }
 
     public void prepare(String branch, SessionId session, List<ModelMessageCopy> consumed) {
-        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && session.client() == TransactionsModel.CHECKED_CLIENT;
+        boolean isChecked =
+                setup.has(Feature.CHECKED_TRANSACTIONS) && session.client() == TransactionsModel.CHECKED_CLIENT;
         transactions.prepare(branch, session, consumed, sender(session), isChecked);
     }
 
@@ -208,7 +209,10 @@ public final class ReferenceModel {
      * @param browser lists a queue of the broker
      * @param isComplete false if a crash has cut the deliveries short
      */
-    public void settle(List<ObservedDelivery> deliveries, Function<DestinationAddress, List<ObservedDelivery>> browser, boolean isComplete) {
+    public void settle(
+            List<ObservedDelivery> deliveries,
+            Function<DestinationAddress, List<ObservedDelivery>> browser,
+            boolean isComplete) {
         Map<ModelQueue, Long> credited = consumers.all().stream()
                 .filter(consumer -> consumer.credit > 0)
                 .collect(Collectors.groupingBy(ModelConsumer::source, Collectors.counting()));
@@ -257,7 +261,10 @@ public final class ReferenceModel {
     }
 
     private boolean explain(
-            DispatchRules dispatch, ObservedDelivery delivery, Map<ModelQueue, Long> credited, List<ModelMessageCopy> delivered) {
+            DispatchRules dispatch,
+            ObservedDelivery delivery,
+            Map<ModelQueue, Long> credited,
+            List<ModelMessageCopy> delivered) {
         ModelConsumer consumer = consumers.get(delivery.consumer());
         ModelMessageCopy copy = consumer == null ? null : dispatch.find(consumer, delivery);
         if (copy != null) {
@@ -269,7 +276,8 @@ public final class ReferenceModel {
 
     private void checkConsumersWithCredit(List<ModelMessageCopy> delivered) {
         DispatchRules dispatch = new DispatchRules(topology);
-        Map<ModelQueue, List<ModelMessageCopy>> bySource = delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
+        Map<ModelQueue, List<ModelMessageCopy>> bySource =
+                delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
         for (ModelConsumer consumer : consumers.all()) {
             if (consumer.credit > 0) {
                 dispatch.checkNothingIsWithheld(consumer);
@@ -343,7 +351,8 @@ public final class ReferenceModel {
                 "other destinations exist",
                 () -> "expected=" + expected + " got=" + listed.keySet());
         for (DestinationAddress address : expected) {
-            DestinationState state = TopologyModel.stateOf(topology.sourcesOf(address), topology.find(address).properties);
+            DestinationState state =
+                    TopologyModel.stateOf(topology.sourcesOf(address), topology.find(address).properties);
             DestinationState got = listed.get(address);
             ModelViolation.unless(
                     state.equals(got),

@@ -1,7 +1,7 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DestinationState;
 import io.epona.testing.driver.Feature;
 import java.util.ArrayList;
@@ -92,7 +92,8 @@ public final class TopologyModel {
 
     ModelDestinationPolicy policy(DestinationAddress address) {
         ModelDestination destination = destinations.get(address);
-        return new ModelDestinationPolicy(address, destination == null ? Map.of() : destination.properties, setup.patternSettings());
+        return new ModelDestinationPolicy(
+                address, destination == null ? Map.of() : destination.properties, setup.patternSettings());
     }
 
     /** Whether limits or last values can remove or reject messages of the destination. */

@@ -1,10 +1,10 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.SeededBody;
 import io.epona.testing.driver.ModelBranchDecision;
-import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.SeededBody;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,7 +40,8 @@ public final class TransactionsModel {
     /** @param target the incarnation that it was sent to; null if there was none */
     private record Send(ModelMessage message, ModelDestination target) {}
 
-    private record Branch(ModelConnectionId sender, List<ModelMessage> sent, List<ModelMessageCopy> consumed, boolean isChecked) {}
+    private record Branch(
+            ModelConnectionId sender, List<ModelMessage> sent, List<ModelMessageCopy> consumed, boolean isChecked) {}
 
     TransactionsModel(TopologyModel topology, MessageLifecycleModel lifecycle) {
         this.topology = topology;
@@ -106,7 +107,12 @@ public final class TransactionsModel {
         seen.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
     }
 
-    void prepare(String id, SessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender, boolean isChecked) {
+    void prepare(
+            String id,
+            SessionId session,
+            List<ModelMessageCopy> consumed,
+            ModelConnectionId sender,
+            boolean isChecked) {
         prepared.put(id, new Branch(sender, pending(session), consumed, isChecked));
         sends(session).clear();
         consumed.forEach(copy -> copy.release(ModelMessageCopy.State.LOCKED));
@@ -126,7 +132,15 @@ public final class TransactionsModel {
             return false;
         }
         String id = unasked.remove(0);
-        ModelMessage inquiry = new ModelMessage(id, INQUIRIES, true, ModelMessage.DEFAULT_PRIORITY, 0, 0, ModelMessageProperties.NONE, new SeededBody(0, 0));
+        ModelMessage inquiry = new ModelMessage(
+                id,
+                INQUIRIES,
+                true,
+                ModelMessage.DEFAULT_PRIORITY,
+                0,
+                0,
+                ModelMessageProperties.NONE,
+                new SeededBody(0, 0));
         topology.unordered.addAll(topology.publish(MessageArrival.of(inquiry), null));
         return true;
     }

@@ -1,10 +1,10 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.DriverResponse;
-import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ScheduleSpec;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelQueue;
 import io.epona.testing.model.ModelViolation;

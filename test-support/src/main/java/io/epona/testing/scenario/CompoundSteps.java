@@ -1,12 +1,12 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelQueue;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,11 @@ final class CompoundSteps {
         ModelConsumer consumer = ConsumerSteps.open(
                 run,
                 ConsumerSteps.spec(
-                        run, run.pick(run.sessions()), DestinationAddress.topic("#"), "all" + run.nextId(), ConsumerSpec.NOW));
+                        run,
+                        run.pick(run.sessions()),
+                        DestinationAddress.topic("#"),
+                        "all" + run.nextId(),
+                        ConsumerSpec.NOW));
         if (consumer == null) {
             return;
         }

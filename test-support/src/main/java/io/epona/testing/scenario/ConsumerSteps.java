@@ -1,14 +1,14 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.ModelMessageCopy;
-import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelMessageCopy;
 import io.epona.testing.model.ModelQueue;
 import java.util.List;
 import java.util.function.Predicate;
@@ -51,7 +51,8 @@ final class ConsumerSteps {
     }
 
     /** A consumer of any kind that the session's client can have there. */
-    static ConsumerSpec spec(ScenarioRun run, SessionId session, DestinationAddress destination, String name, long fromMs) {
+    static ConsumerSpec spec(
+            ScenarioRun run, SessionId session, DestinationAddress destination, String name, long fromMs) {
         boolean hasClientId = !SessionId.clientId(session.client()).isEmpty();
         ConsumerSpec.Kind kind = run.pick(Stream.of(ConsumerSpec.Kind.values())
                 .filter(each -> each == ConsumerSpec.Kind.PLAIN || destination.isTopic() && !destination.isTemporary())
@@ -246,7 +247,8 @@ final class ConsumerSteps {
     static void unsubscribe(ScenarioRun run, ModelQueue subscription) {
         ConsumerSpec terms = subscription.terms();
         run.note("unsubscribe " + subscription);
-        Supplier<DriverResponse> call = () -> run.clients.unsubscribe(terms.session().client(), terms.subscription());
+        Supplier<DriverResponse> call =
+                () -> run.clients.unsubscribe(terms.session().client(), terms.subscription());
         if (subscription.isIdle()) {
             DriverResponse result = run.crashable(false, call);
             run.expect(true, run.hasCrashed() ? DriverResponse.ACCEPTED : result);

@@ -1,15 +1,15 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
 import io.epona.testing.model.HistoryModel;
 import io.epona.testing.model.ModelQueue;
-import io.epona.testing.model.TopologyModel;
 import io.epona.testing.model.ModelViolation;
+import io.epona.testing.model.TopologyModel;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -53,7 +53,8 @@ final class HistorySteps {
         ModelSelector selector = run.selector();
         run.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
         Supplier<DriverResponse> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
-        DriverResponse result = run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
+        DriverResponse result =
+                run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
         if (isDone(run, source, fromMs, result)) {
             run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), result);
         }
@@ -138,7 +139,8 @@ final class HistorySteps {
     }
 
     static void search(ScenarioRun run) {
-        DestinationAddress destination = run.existing(address -> run.model.history().isRetained(address, 0));
+        DestinationAddress destination =
+                run.existing(address -> run.model.history().isRetained(address, 0));
         ModelMessage message =
                 destination == null ? null : run.pick(run.model.history().messages(destination));
         if (message != null && message.id().startsWith("m")) {

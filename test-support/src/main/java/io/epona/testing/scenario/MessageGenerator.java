@@ -1,11 +1,11 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.SeededBody;
 import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.SeededBody;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -50,7 +50,14 @@ final class MessageGenerator {
     /** A plain, persistent message. */
     ModelMessage filler(DestinationAddress destination, int length) {
         return new ModelMessage(
-                "f" + ++count, destination, true, ModelMessage.DEFAULT_PRIORITY, 0, 0, ModelMessageProperties.NONE, new SeededBody(count, length));
+                "f" + ++count,
+                destination,
+                true,
+                ModelMessage.DEFAULT_PRIORITY,
+                0,
+                0,
+                ModelMessageProperties.NONE,
+                new SeededBody(count, length));
     }
 
     private boolean has(Feature feature, SplittableRandom random, int oneIn) {

@@ -1,7 +1,7 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.model.InconclusiveRunException;
 import java.util.ArrayList;

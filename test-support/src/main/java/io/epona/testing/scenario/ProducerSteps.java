@@ -1,12 +1,12 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelDestination;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +86,8 @@ final class ProducerSteps {
 
     /** A send waits at a paused or full destination, until an administrator lifts the restriction. */
     static void sendBlocked(ScenarioRun run) {
-        DestinationAddress destination = run.existing(address -> !address.isPattern() && run.topology.isBlocking(address));
+        DestinationAddress destination =
+                run.existing(address -> !address.isPattern() && run.topology.isBlocking(address));
         if (destination == null
                 || !run.model.schedules().all().isEmpty()
                 || run.topology.hasLastValueKey(destination)) {
@@ -152,7 +153,8 @@ final class ProducerSteps {
 
     static void createTemporary(ScenarioRun run) {
         int client = run.random.nextInt(SessionId.CLIENTS);
-        DestinationAddress address = new DestinationAddress(DestinationAddress.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
+        DestinationAddress address =
+                new DestinationAddress(DestinationAddress.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
         run.note("create " + address + " for client " + client);
         run.clients.createTemporary(client, address);
         run.model.createTemporary(client, address);

@@ -57,7 +57,8 @@ final class PropertyDraw {
     Map<String, String> changes() {
         List<Supplier<Map<String, String>>> choices =
                 new ArrayList<>(byFeature().values());
-        choices.add(() -> Map.of("indexedProperties", ModelMessageProperties.COLOR, "trace", oneOf("on", "sampled", "off")));
+        choices.add(() ->
+                Map.of("indexedProperties", ModelMessageProperties.COLOR, "trace", oneOf("on", "sampled", "off")));
         Map<String, String> changes =
                 new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
         if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {

@@ -1,23 +1,23 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.AdminDriver;
-import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.RestartKind;
-import io.epona.testing.driver.DriverResponse;
 import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.ModelMessageCopy;
-import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.InconclusiveRunException;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelMessageCopy;
+import io.epona.testing.model.ModelViolation;
 import io.epona.testing.model.ReferenceModel;
 import io.epona.testing.model.TopologyModel;
 import io.epona.testing.model.TransactionsModel;
-import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -117,7 +117,9 @@ final class ScenarioRun {
     }
 
     ModelSelector selector() {
-        return has(Feature.SELECTORS) && random.nextBoolean() ? pick(List.of(ModelSelector.values())) : ModelSelector.ALL;
+        return has(Feature.SELECTORS) && random.nextBoolean()
+                ? pick(List.of(ModelSelector.values()))
+                : ModelSelector.ALL;
     }
 
     List<SessionId> sessions() {

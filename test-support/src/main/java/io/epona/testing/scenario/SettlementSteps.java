@@ -1,13 +1,13 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.ModelBranchDecision;
-import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.ModelBranchDecision;
 import io.epona.testing.driver.SessionId;
-import io.epona.testing.model.ModelMessageCopy;
 import io.epona.testing.model.ModelConsumer;
-import io.epona.testing.model.TransactionsModel;
+import io.epona.testing.model.ModelMessageCopy;
 import io.epona.testing.model.ModelViolation;
+import io.epona.testing.model.TransactionsModel;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -69,14 +69,16 @@ final class SettlementSteps {
             return;
         }
         String branch = run.clients.branch(session);
-        run.note("prepare " + branch + " of " + session + " " + ScenarioRun.shortened(ScenarioRun.deliveries(consumed)));
+        run.note(
+                "prepare " + branch + " of " + session + " " + ScenarioRun.shortened(ScenarioRun.deliveries(consumed)));
         if (end(run, session, consumed, () -> run.clients.prepare(session, ScenarioRun.deliveries(consumed)))) {
             run.model.prepare(branch, session, consumed);
         }
     }
 
     /** Commits or prepares; whether that has succeeded. If not, the driver has rolled back. */
-    private static boolean end(ScenarioRun run, SessionId session, List<ModelMessageCopy> consumed, Supplier<DriverResponse> call) {
+    private static boolean end(
+            ScenarioRun run, SessionId session, List<ModelMessageCopy> consumed, Supplier<DriverResponse> call) {
         if (willSucceed(run, session, consumed)) {
             // A branch that has consumed nothing but volatile messages is empty after a crash.
             boolean isRepeatable = session.mode() != SessionId.Mode.XA || !run.model.hasVolatileState();
@@ -166,7 +168,8 @@ final class SettlementSteps {
                 () -> "expected=" + transactions.prepared() + " got=" + listed);
         run.note("decide " + branch + " " + decision);
         Supplier<DriverResponse> call = () -> run.clients.decide(branch, decision);
-        boolean isRollback = decision == ModelBranchDecision.ROLLBACK || decision == ModelBranchDecision.OPERATOR_ROLLBACK;
+        boolean isRollback =
+                decision == ModelBranchDecision.ROLLBACK || decision == ModelBranchDecision.OPERATOR_ROLLBACK;
         // A crash may lose a delivery count, and the non-persistent messages of a prepared branch.
         boolean isRepeatable =
                 isRollback ? !transactions.hasConsumed(branch) : !ProducerSteps.isVolatile(transactions.sent(branch));

@@ -1,7 +1,7 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.Feature;
 import java.util.EnumSet;
 import java.util.List;

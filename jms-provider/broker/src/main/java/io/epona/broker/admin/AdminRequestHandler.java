@@ -118,8 +118,11 @@ public final class AdminRequestHandler implements RequestHandler {
         }
     }
 
-    private void require(BrokerConnection connection, Permission right, PermissionScope scope) throws RejectedException {
-        responses.failureGuard().check(connection, () -> connection.permissions().require(right, scope));
+    private void require(BrokerConnection connection, Permission right, PermissionScope scope)
+            throws RejectedException {
+        responses
+                .failureGuard()
+                .check(connection, () -> connection.permissions().require(right, scope));
     }
 
     private void list(BrokerConnection connection, ListDestinationsDecoder frame) {
@@ -194,7 +197,8 @@ public final class AdminRequestHandler implements RequestHandler {
         } else if (kind == DestinationKind.TOPIC) {
             state.destinations().createTopic(name);
         } else {
-            throw new RejectedException(ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
+            throw new RejectedException(
+                    ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
         }
         if (isNew) {
             connection.permissions().audit("created", "destination", scope(kind, name));
@@ -228,7 +232,9 @@ public final class AdminRequestHandler implements RequestHandler {
             } else {
                 state.destinations().setProperties(bulkOperations.requireQueue(name), properties);
             }
-            connection.permissions().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
+            connection
+                    .permissions()
+                    .audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
             responses.doneWhenDurable(connection, request);
         });
     }
@@ -250,7 +256,8 @@ public final class AdminRequestHandler implements RequestHandler {
     }
 
     /** A new last-value key is indexed for the whole backlog, now and after each restart. */
-    private void checkRoomForKeys(BrokerConnection connection, boolean isTopic, String name, DestinationProperties wanted)
+    private void checkRoomForKeys(
+            BrokerConnection connection, boolean isTopic, String name, DestinationProperties wanted)
             throws RejectedException {
         if (!wanted.lastValueKey().isEmpty()
                 && state.destinations().properties(name, isTopic).lastValueKey().isEmpty()) {
@@ -313,7 +320,14 @@ public final class AdminRequestHandler implements RequestHandler {
         int limit = frame.maxMessages();
         boolean isForced = frame.force() == 1;
         BulkMessageOperations.BulkRequest sweep = new BulkMessageOperations.BulkRequest(
-                request, limit, place, frame.queue(), frame.selector(), null, isForced, BulkMessageOperations.BulkRequest.NO_TIME);
+                request,
+                limit,
+                place,
+                frame.queue(),
+                frame.selector(),
+                null,
+                isForced,
+                BulkMessageOperations.BulkRequest.NO_TIME);
         attempt(connection, request, () -> sweep(connection, sweep));
     }
 
@@ -340,8 +354,8 @@ public final class AdminRequestHandler implements RequestHandler {
         long request = frame.request();
         int limit = frame.maxMessages();
         long dueMs = Math.min(BulkMessageOperations.BulkRequest.NO_TIME - 1, frame.dueMs());
-        BulkMessageOperations.BulkRequest sweep =
-                new BulkMessageOperations.BulkRequest(request, limit, place, frame.queue(), frame.selector(), null, false, dueMs);
+        BulkMessageOperations.BulkRequest sweep = new BulkMessageOperations.BulkRequest(
+                request, limit, place, frame.queue(), frame.selector(), null, false, dueMs);
         attempt(connection, request, () -> sweep(connection, sweep));
     }
 

@@ -101,12 +101,17 @@ final class AdminResponseEncoder {
     }
 
     void deleted(ClientSocket peer, long request, long messageCount) {
-        BulkMessageOperations.BulkCursor start = new BulkMessageOperations.BulkCursor(0, MessageQueue.PRIORITIES - 1, 0);
+        BulkMessageOperations.BulkCursor start =
+                new BulkMessageOperations.BulkCursor(0, MessageQueue.PRIORITIES - 1, 0);
         handled(peer, request, new BulkMessageOperations.BulkResult(messageCount, 0), start, true);
     }
 
     void handled(
-            ClientSocket peer, long request, BulkMessageOperations.BulkResult outcome, BulkMessageOperations.BulkCursor place, boolean isComplete) {
+            ClientSocket peer,
+            long request,
+            BulkMessageOperations.BulkResult outcome,
+            BulkMessageOperations.BulkCursor place,
+            boolean isComplete) {
         MutableDirectBuffer buffer = peer.begin(HEADER + MessagesHandledEncoder.BLOCK_LENGTH);
         MessagesHandledEncoder handled = new MessagesHandledEncoder()
                 .wrapAndApplyHeader(buffer, peer.offset(), header)

@@ -125,14 +125,16 @@ final class BulkMessageOperations {
 
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
     void sweep(BrokerConnection connection, BulkRequest sweep) throws RejectedException {
-        MessageSelector selector = responses.failureGuard().get(connection, () -> SelectorTextParser.parse(sweep.selector()));
+        MessageSelector selector =
+                responses.failureGuard().get(connection, () -> SelectorTextParser.parse(sweep.selector()));
         MessageQueue queue = requireQueue(sweep.queue());
         if (sweep.target() != null && requireQueue(sweep.target()) == queue) {
             throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + sweep.queue());
         }
         if (pending.size() + waitingCount >= PENDING_LIMIT) {
-            throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
+            throw new RejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
         long last = sweep.cursor().lastMessage() == 0
                 ? state.publisher().lastNumber()
@@ -178,11 +180,17 @@ final class BulkMessageOperations {
     }
 
     private void step(
-            BrokerConnection connection, BulkRequest sweep, MessageQueue queue, QueueIterator walk, MessageSelector selector, long last) {
+            BrokerConnection connection,
+            BulkRequest sweep,
+            MessageQueue queue,
+            QueueIterator walk,
+            MessageSelector selector,
+            long last) {
         try {
             requireStillThere(queue);
             int limit = Math.min(MAX_MESSAGES, sweep.limit());
-            responses.failureGuard()
+            responses
+                    .failureGuard()
                     .check(connection, () -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
             if (sweep.isOfDelayed()) {
                 amendHistory(queue, sweep.dueMs() < 0 ? HistoryMetadata.CANCELLED : sweep.dueMs());
@@ -222,7 +230,14 @@ final class BulkMessageOperations {
         } else {
             connection
                     .permissions()
-                    .audit("moved", "destination", queue, "target", PermissionScope.queue(sweep.target()), "messages", count);
+                    .audit(
+                            "moved",
+                            "destination",
+                            queue,
+                            "target",
+                            PermissionScope.queue(sweep.target()),
+                            "messages",
+                            count);
         }
     }
 

@@ -54,7 +54,11 @@ final class DestinationReport implements Report {
     private final DeliveryStatistics traffic;
     private final EpochClock clock;
 
-    DestinationReport(DestinationRegistry destinations, DestinationPolicies policies, DeliveryStatistics traffic, EpochClock clock) {
+    DestinationReport(
+            DestinationRegistry destinations,
+            DestinationPolicies policies,
+            DeliveryStatistics traffic,
+            EpochClock clock) {
         this.destinations = destinations;
         this.policies = policies;
         this.traffic = traffic;
@@ -85,7 +89,9 @@ final class DestinationReport implements Report {
             Topic topic = queue == null ? destinations.topicByNumber(number) : null;
             if (topic != null && page.shows(PermissionScope.topic(topic.name()))) {
                 add(page, topic);
-            } else if (queue != null && !queue.fullName().isTopic() && page.shows(PermissionScope.queue(queue.name()))) {
+            } else if (queue != null
+                    && !queue.fullName().isTopic()
+                    && page.shows(PermissionScope.queue(queue.name()))) {
                 add(page, queue);
             }
         }

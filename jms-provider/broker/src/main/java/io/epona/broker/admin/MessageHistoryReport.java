@@ -47,7 +47,8 @@ final class MessageHistoryReport implements Report {
     }
 
     /** @param destination null for all destinations */
-    private record Search(PermissionScope destination, long last, MessageSelector selector, JournalMessageScanner past) {}
+    private record Search(
+            PermissionScope destination, long last, MessageSelector selector, JournalMessageScanner past) {}
 
     @Override
     public List<String> columns() {
@@ -89,7 +90,8 @@ final class MessageHistoryReport implements Report {
             long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words[1])));
             long to = TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words[2]));
             MessageSelector selector = SelectorTextParser.parse(words.length < WORDS ? "" : words[WORDS - 1]);
-            JournalMessageScanner past = new JournalMessageScanner(log, history, after, log.queryFor(selector)).includeCopies(after);
+            JournalMessageScanner past =
+                    new JournalMessageScanner(log, history, after, log.queryFor(selector)).includeCopies(after);
             return new Search(destination, to == 0 ? Long.MAX_VALUE : to, selector, past);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw new RejectedException(

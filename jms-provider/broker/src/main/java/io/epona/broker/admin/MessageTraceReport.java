@@ -23,7 +23,8 @@ final class MessageTraceReport implements Report {
     private final PagedSearchCache<MessageTracer> searches = new PagedSearchCache<>();
 
     /** @param isDurable whether there is a log on disk */
-    MessageTraceReport(DestinationRegistry destinations, DeliveryScheduler deliveries, IndexedLog log, boolean isDurable) {
+    MessageTraceReport(
+            DestinationRegistry destinations, DeliveryScheduler deliveries, IndexedLog log, boolean isDurable) {
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.log = log;
@@ -40,7 +41,8 @@ final class MessageTraceReport implements Report {
         if (!isDurable) {
             throw new RejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
-        MessageTracer trace = after == 0 ? new MessageTracer(log, destinations, deliveries, about) : searches.take(after);
+        MessageTracer trace =
+                after == 0 ? new MessageTracer(log, destinations, deliveries, about) : searches.take(after);
         if (trace == null || trace.isLost()) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);

@@ -10,11 +10,11 @@ import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.index.IndexedLog;
-import io.epona.broker.index.LogPins;
-import io.epona.broker.index.IndexedLogScan;
-import io.epona.broker.index.LogReadBudget;
 import io.epona.broker.index.IndexQuery;
+import io.epona.broker.index.IndexedLog;
+import io.epona.broker.index.IndexedLogScan;
+import io.epona.broker.index.LogPins;
+import io.epona.broker.index.LogReadBudget;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
@@ -157,7 +157,8 @@ final class MessageTracer {
     }
 
     private boolean isTracedMessage() {
-        return encoded.wrap(message.buffer(), message.offset(), message.length()) && encoded.has(MessagePart.MESSAGE_ID, id);
+        return encoded.wrap(message.buffer(), message.offset(), message.length())
+                && encoded.has(MessagePart.MESSAGE_ID, id);
     }
 
     private void addStored() {
@@ -248,7 +249,9 @@ final class MessageTracer {
     }
 
     private static PermissionScope scope(QueueName queue) {
-        return queue.isTopic() ? PermissionScope.topic(queue.destination()) : PermissionScope.queue(queue.destination());
+        return queue.isTopic()
+                ? PermissionScope.topic(queue.destination())
+                : PermissionScope.queue(queue.destination());
     }
 
     private static String name(QueueName queue) {

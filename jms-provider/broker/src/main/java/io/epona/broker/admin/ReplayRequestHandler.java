@@ -70,7 +70,8 @@ public final class ReplayRequestHandler implements RequestHandler {
     }
 
     /** The collaborators of a replay. */
-    public record ReplayDependencies(BrokerState state, ProducerThrottle throttle, BrokerEventLoop loop, ResponseSender responses) {}
+    public record ReplayDependencies(
+            BrokerState state, ProducerThrottle throttle, BrokerEventLoop loop, ResponseSender responses) {}
 
     /** A replay's cached cursor, with the source and selector for which it is valid. */
     private record ReplayCursor(PermissionScope source, String selector, HistoryReader past) {
@@ -115,16 +116,27 @@ public final class ReplayRequestHandler implements RequestHandler {
                 frame.target());
         String nameText = frame.name();
         try {
-            MessageSelector selector = dependencies.responses().failureGuard().get(connection, () -> validate(connection, wanted));
+            MessageSelector selector =
+                    dependencies.responses().failureGuard().get(connection, () -> validate(connection, wanted));
             ReplayName name = new ReplayName(dependencies.state(), wanted, nameText);
             if (frame.forget() == 1) {
                 name.forget(wanted.replay());
-                respond(connection, wanted.request(), 0, new BulkMessageOperations.BulkCursor(wanted.replay(), 0, 0), true);
+                respond(
+                        connection,
+                        wanted.request(),
+                        0,
+                        new BulkMessageOperations.BulkCursor(wanted.replay(), 0, 0),
+                        true);
             } else if (wanted.replay() != 0) {
                 name.keep(clock.time());
                 advance(connection, wanted, selector);
             } else if (isKnown(name.replay())) {
-                respond(connection, wanted.request(), 1, new BulkMessageOperations.BulkCursor(name.replay(), 0, 0), false);
+                respond(
+                        connection,
+                        wanted.request(),
+                        1,
+                        new BulkMessageOperations.BulkCursor(name.replay(), 0, 0),
+                        false);
             } else {
                 begin(connection, wanted, selector, name);
             }
@@ -148,7 +160,8 @@ public final class ReplayRequestHandler implements RequestHandler {
         if (TemporaryDestinations.isTemporary(name) || TemporaryDestinations.isTemporary(wanted.target())) {
             throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "temporary destinations do not support replay: source=" + wanted.source() + " target=" + wanted.target());
+                    "temporary destinations do not support replay: source=" + wanted.source() + " target="
+                            + wanted.target());
         }
         if (isTopic && NamePattern.isPattern(name)) {
             throw new RejectedException(
@@ -223,8 +236,10 @@ public final class ReplayRequestHandler implements RequestHandler {
     }
 
     private HistoryReader open(ReplayParameters wanted, MessageSelector selector, long after) throws RejectedException {
-        SendTarget source =
-                dependencies.state().destinations().target(wanted.source().name(), isOfQueue(wanted), DestinationAuthorizer.BROKER);
+        SendTarget source = dependencies
+                .state()
+                .destinations()
+                .target(wanted.source().name(), isOfQueue(wanted), DestinationAuthorizer.BROKER);
         HistoryReader.requireComplete(dependencies.state().history(), source, after);
         return new HistoryReader(log, dependencies.state().history(), source, selector, after);
     }
@@ -235,7 +250,8 @@ public final class ReplayRequestHandler implements RequestHandler {
 
     /** Rejects a replay whose source was deleted since it began, even if there is another of that name. */
     void requireSource(ReplayParameters wanted) throws RejectedException {
-        if (dependencies.state()
+        if (dependencies
+                        .state()
                         .history()
                         .deletedUpTo(isOfQueue(wanted), wanted.source().name())
                 > wanted.replay()) {
@@ -261,12 +277,14 @@ public final class ReplayRequestHandler implements RequestHandler {
 
     private void note(long producer, long sequence) {
         dependencies.state().effects().producerAdvanced(producer, sequence);
-        dependencies.state()
+        dependencies
+                .state()
                 .producers()
                 .advance(producer, sequence, dependencies.state().effects().lastPosition());
     }
 
-    private void advance(BrokerConnection connection, ReplayParameters wanted, MessageSelector selector) throws RejectedException {
+    private void advance(BrokerConnection connection, ReplayParameters wanted, MessageSelector selector)
+            throws RejectedException {
         ProducerSequences producers = dependencies.state().producers();
         long replayed = producers.lastSequence(wanted.replay());
         long last = producers.lastSequence(endOf(wanted.replay()));
@@ -290,7 +308,12 @@ public final class ReplayRequestHandler implements RequestHandler {
             if (place != null) {
                 place.past().close();
             }
-            respond(connection, wanted.request(), 0, new BulkMessageOperations.BulkCursor(wanted.replay(), 0, after), true);
+            respond(
+                    connection,
+                    wanted.request(),
+                    0,
+                    new BulkMessageOperations.BulkCursor(wanted.replay(), 0, after),
+                    true);
             return;
         }
         requireSource(wanted);
@@ -305,7 +328,8 @@ public final class ReplayRequestHandler implements RequestHandler {
         if (!history.isAtEnd()) {
             cursors.put(wanted.replay(), new ReplayCursor(wanted.source(), wanted.selector(), history));
         }
-        BulkMessageOperations.BulkCursor place = new BulkMessageOperations.BulkCursor(wanted.replay(), 0, history.number());
+        BulkMessageOperations.BulkCursor place =
+                new BulkMessageOperations.BulkCursor(wanted.replay(), 0, history.number());
         respond(connection, wanted.request(), count, place, history.isAtEnd());
     }
 
@@ -315,10 +339,16 @@ public final class ReplayRequestHandler implements RequestHandler {
     }
 
     private void respond(
-            BrokerConnection connection, long request, long count, BulkMessageOperations.BulkCursor place, boolean isComplete) {
-        dependencies.responses()
+            BrokerConnection connection,
+            long request,
+            long count,
+            BulkMessageOperations.BulkCursor place,
+            boolean isComplete) {
+        dependencies
+                .responses()
                 .whenDurable(
                         connection,
-                        peer -> frames.handled(peer, request, new BulkMessageOperations.BulkResult(count, 0), place, isComplete));
+                        peer -> frames.handled(
+                                peer, request, new BulkMessageOperations.BulkResult(count, 0), place, isComplete));
     }
 }

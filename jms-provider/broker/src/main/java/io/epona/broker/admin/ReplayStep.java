@@ -47,7 +47,13 @@ final class ReplayStep implements ProducerThrottle.Waiter {
      *
      * @param last the number of the last message to replay
      */
-    ReplayStep(ReplayDependencies dependencies, ReplayRequestHandler replays, BrokerConnection connection, ReplayParameters request, HistoryReader history, long last) {
+    ReplayStep(
+            ReplayDependencies dependencies,
+            ReplayRequestHandler replays,
+            BrokerConnection connection,
+            ReplayParameters request,
+            HistoryReader history,
+            long last) {
         this.dependencies = dependencies;
         this.replays = replays;
         this.connection = connection;
@@ -128,7 +134,8 @@ final class ReplayStep implements ProducerThrottle.Waiter {
         replays.requireSource(request);
         if (dependencies.state().destinations().findQueue(request.target()) == null) {
             throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + request.target());
-        } else if (dependencies.throttle().isDiskFull() || !dependencies.throttle().hasRoomFor(TASK_LENGTH)) {
+        } else if (dependencies.throttle().isDiskFull()
+                || !dependencies.throttle().hasRoomFor(TASK_LENGTH)) {
             throw new RejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, dependencies.throttle().describeFullDisk());
         } else if (!dependencies.throttle().heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
@@ -141,7 +148,8 @@ final class ReplayStep implements ProducerThrottle.Waiter {
         EffectWriter effects = dependencies.state().effects();
         history.refill(TASK_LENGTH);
         while (history.next(last)) {
-            StoredMessage copy = rewriter.replayToQueue(history.message(), request.target(), history.dueMs(replays.nowMs()));
+            StoredMessage copy =
+                    rewriter.replayToQueue(history.message(), request.target(), history.dueMs(replays.nowMs()));
             ProducerSequence origin = new ProducerSequence(request.replay(), history.number());
             dependencies.state().publisher().publish(target, copy, null, origin, true);
             dependencies.state().producers().advance(request.replay(), history.number(), effects.lastPosition());

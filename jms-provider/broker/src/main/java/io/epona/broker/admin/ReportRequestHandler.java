@@ -93,7 +93,8 @@ public final class ReportRequestHandler implements RequestHandler {
             IndexedLog log) {}
 
     @Override
-    public boolean handle(BrokerConnection connection, MessageHeaderDecoder frameHeader, DirectBuffer buffer, int offset) {
+    public boolean handle(
+            BrokerConnection connection, MessageHeaderDecoder frameHeader, DirectBuffer buffer, int offset) {
         if (frameHeader.templateId() != InspectDecoder.TEMPLATE_ID) {
             return false;
         }

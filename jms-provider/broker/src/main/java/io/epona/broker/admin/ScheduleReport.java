@@ -38,8 +38,9 @@ final class ScheduleReport implements Report {
                 page.continueAfter(at - 1L);
                 return;
             }
-            PermissionScope scope =
-                    schedule.isForQueue() ? PermissionScope.queue(schedule.destination()) : PermissionScope.topic(schedule.destination());
+            PermissionScope scope = schedule.isForQueue()
+                    ? PermissionScope.queue(schedule.destination())
+                    : PermissionScope.topic(schedule.destination());
             if (page.shows(scope)) {
                 page.add(
                         schedule.name(),

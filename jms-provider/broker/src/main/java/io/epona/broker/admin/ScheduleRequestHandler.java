@@ -148,7 +148,9 @@ public final class ScheduleRequestHandler implements RequestHandler {
         if (schedule == null) {
             throw rejection("no such schedule: name=" + name);
         }
-        PermissionScope scope = schedule.isForQueue() ? PermissionScope.queue(schedule.destination()) : PermissionScope.topic(schedule.destination());
+        PermissionScope scope = schedule.isForQueue()
+                ? PermissionScope.queue(schedule.destination())
+                : PermissionScope.topic(schedule.destination());
         connection.permissions().require(Permission.ADMINISTER, scope);
         timetable.remove(schedule);
         connection.permissions().audit("unscheduled", "name", name, "destination", scope);

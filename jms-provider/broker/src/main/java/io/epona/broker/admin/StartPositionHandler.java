@@ -106,7 +106,9 @@ public final class StartPositionHandler implements RequestHandler {
             boolean isTopic = kind == DestinationKind.TOPIC;
             connection
                     .permissions()
-                    .require(Permission.RECEIVE, isTopic ? PermissionScope.topic(destination) : PermissionScope.queue(destination));
+                    .require(
+                            Permission.RECEIVE,
+                            isTopic ? PermissionScope.topic(destination) : PermissionScope.queue(destination));
         }
     }
 
@@ -128,7 +130,13 @@ public final class StartPositionHandler implements RequestHandler {
         private JournalMessageScanner past;
         private int taskCount;
 
-        Search(BrokerConnection connection, long request, DestinationKind kind, byte[] destination, String id, long after) {
+        Search(
+                BrokerConnection connection,
+                long request,
+                DestinationKind kind,
+                byte[] destination,
+                String id,
+                long after) {
             this.connection = connection;
             this.generation = connection.generation();
             this.request = request;
@@ -150,7 +158,8 @@ public final class StartPositionHandler implements RequestHandler {
         private void step() {
             try {
                 past = past == null
-                        ? new JournalMessageScanner(log, state.history(), after, IndexQuery.messageId(messageId)).includeCopies(0)
+                        ? new JournalMessageScanner(log, state.history(), after, IndexQuery.messageId(messageId))
+                                .includeCopies(0)
                         : past;
                 boolean isFound = !past.isLost() && find();
                 taskCount++;
@@ -197,7 +206,8 @@ public final class StartPositionHandler implements RequestHandler {
                     || !subscription.queue().awaitedHolders().all().isEmpty()) {
                 throw new RejectedException(
                         ErrorCode.SUBSCRIPTION_IN_USE,
-                        "subscription is in use, close its consumers first: " + subscription.key().describe() + " consumers="
+                        "subscription is in use, close its consumers first: "
+                                + subscription.key().describe() + " consumers="
                                 + subscription.queue().consumerCount() + " inFlight="
                                 + subscription.queue().lockedCount());
             }
@@ -248,7 +258,8 @@ public final class StartPositionHandler implements RequestHandler {
         if (found.size() == 1) {
             return found.get(0);
         }
-        String reason = found.isEmpty() ? "no such subscription: " : "subscription name is ambiguous, specify the client id: ";
+        String reason =
+                found.isEmpty() ? "no such subscription: " : "subscription name is ambiguous, specify the client id: ";
         throw new RejectedException(
                 ErrorCode.NO_SUCH_SUBSCRIPTION, reason + "clientId=" + clientId + " subscription=" + name);
     }

@@ -170,7 +170,8 @@ public final class CatchUpCoordinator {
      *
      * @param history the history to start with; null to start with live messages
      */
-    public MessageQueue create(SubscriptionKey key, SubscriptionDefinition terms, HistoryReader history) throws RejectedException {
+    public MessageQueue create(SubscriptionKey key, SubscriptionDefinition terms, HistoryReader history)
+            throws RejectedException {
         if (history == null) {
             return state.destinations().createSubscription(key, terms).queue();
         }

@@ -68,7 +68,8 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private int taskLength = TASK_LENGTH;
     private int count;
 
-    CatchUpSubscription(CatchUpCoordinator owner, MessageQueue queue, SubscriptionDefinition terms, HistoryReader history) {
+    CatchUpSubscription(
+            CatchUpCoordinator owner, MessageQueue queue, SubscriptionDefinition terms, HistoryReader history) {
         this.owner = owner;
         this.othersNs = owner.loop().nanoTime() - OTHERS_NS;
         this.queue = queue;

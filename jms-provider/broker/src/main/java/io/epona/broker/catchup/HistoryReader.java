@@ -35,7 +35,8 @@ public final class HistoryReader {
      * @param after the message number after which to start; the history must be {@linkplain #requireComplete complete}
      *     from there
      */
-    public HistoryReader(IndexedLog log, HistoryMetadata history, SendTarget source, MessageSelector selector, long after) {
+    public HistoryReader(
+            IndexedLog log, HistoryMetadata history, SendTarget source, MessageSelector selector, long after) {
         this.log = log;
         this.history = history;
         this.source = source;
@@ -48,7 +49,8 @@ public final class HistoryReader {
     }
 
     /** Rejects a start position from which the history is incomplete, and reports the oldest valid time. */
-    public static void requireComplete(HistoryMetadata history, SendTarget source, long after) throws RejectedException {
+    public static void requireComplete(HistoryMetadata history, SendTarget source, long after)
+            throws RejectedException {
         long complete = history.completeAfter(source.number());
         if (start(history, source, after) < complete) {
             throw new RejectedException(

@@ -87,7 +87,8 @@ public final class JournalMessageScanner {
         this(log, history, after, query, ANY_DESTINATION);
     }
 
-    private JournalMessageScanner(IndexedLog log, HistoryMetadata history, long after, IndexQuery query, int destination) {
+    private JournalMessageScanner(
+            IndexedLog log, HistoryMetadata history, long after, IndexQuery query, int destination) {
         this.journal = log.journal();
         this.history = history;
         this.query = query;
@@ -104,7 +105,8 @@ public final class JournalMessageScanner {
      * Creates a scanner that also reads records that are not durable yet, and fails rather than miss a message of this
      * destination.
      */
-    static JournalMessageScanner ofDestination(IndexedLog log, HistoryMetadata history, long after, IndexQuery query, int destination) {
+    static JournalMessageScanner ofDestination(
+            IndexedLog log, HistoryMetadata history, long after, IndexQuery query, int destination) {
         return new JournalMessageScanner(log, history, after, query, destination);
     }
 
@@ -195,7 +197,9 @@ public final class JournalMessageScanner {
                 return message.wrap(record) && pass(message.number(), last);
             }
             case PendingAddedDecoder.TEMPLATE_ID -> {
-                if (message.wrap(record) && message.transaction() > firstNumber && transactionStarts.size() < BEGUN_LIMIT) {
+                if (message.wrap(record)
+                        && message.transaction() > firstNumber
+                        && transactionStarts.size() < BEGUN_LIMIT) {
                     transactionStarts.putIfAbsent(message.transaction(), record.position());
                 }
             }

@@ -131,7 +131,8 @@ final class SubscriptionSeek {
             // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
             ObservedQueue.release(queue);
             long dueMs = reader.dueMs(owner.nowMs());
-            state.publisher().storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
+            state.publisher()
+                    .storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
         }
     }
 

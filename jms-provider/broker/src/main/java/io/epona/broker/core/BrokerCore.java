@@ -126,15 +126,17 @@ public final class BrokerCore {
         ProducerThrottle throttle = new ProducerThrottle(journal, state.stores().memory(), settings, clock);
         MessageRemover removal = new MessageRemover(state.stores());
         DeliveryStatistics traffic = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
-        DeadLetterMover deadLetters =
-                new DeadLetterMover(policies, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
+        DeadLetterMover deadLetters = new DeadLetterMover(
+                policies, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
         RedeliveryHandler returns = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
-        DeliveryScheduler deliveries =
-                new DeliveryScheduler(log, clock, policies, new DeliveryScheduler.DequeueHandlers(removal, expiry, returns, traffic), reader);
+        DeliveryScheduler deliveries = new DeliveryScheduler(
+                log, clock, policies, new DeliveryScheduler.DequeueHandlers(removal, expiry, returns, traffic), reader);
         BacklogIndexRegistry backlogs = state.destinations().targets().backlogs();
-        OverflowEvictor overflow = new OverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
-        BacklogIndexer backlogIndexer = new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
+        OverflowEvictor overflow =
+                new OverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
+        BacklogIndexer backlogIndexer =
+                new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
         MessageDeadlineTimer dueMessages = new MessageDeadlineTimer(deadlines, expiry, loop, clock);
         this.service = sessionDependencies(
                 settings,
@@ -158,8 +160,7 @@ public final class BrokerCore {
         this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
         this.quarantine = new MessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerAudit(state, journal, recovery.unknownQueues());
-        JournalMaintenance maintenance =
-                new JournalMaintenance(settings, loop, log, reclaim, checkpoints, gracePeriod);
+        JournalMaintenance maintenance = new JournalMaintenance(settings, loop, log, reclaim, checkpoints, gracePeriod);
         this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance, clock);
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
@@ -173,21 +174,28 @@ public final class BrokerCore {
         ResponseSender responses = new ResponseSender(service.frames(), service.confirmations(), state.effects());
         XaBranchCompleter completion = new XaBranchCompleter(
                 branches, service.space(), state.destinations(), deliveries.removal(), deliveries.redelivery());
-        ReportRequestHandler.ReportSources subjects =
-                new ReportRequestHandler.ReportSources(state, deliveries, throttle, connections, policies, scheduler, log);
+        ReportRequestHandler.ReportSources subjects = new ReportRequestHandler.ReportSources(
+                state, deliveries, throttle, connections, policies, scheduler, log);
         return new ClientRequestDecoder(
-                new ConsumerRequestHandler(state, deliveries, catchUp, branches, service.topicBackpressure(), responses),
+                new ConsumerRequestHandler(
+                        state, deliveries, catchUp, branches, service.topicBackpressure(), responses),
                 new QueueBrowseHandler(state, deliveries, loop, responses),
                 temporaryRequests,
                 responses,
                 List.of(
-                        new AdminRequestHandler(state, deliveries, throttle, loop, service.access(), connections, responses),
-                        new ReplayRequestHandler(new ReplayRequestHandler.ReplayDependencies(state, throttle, loop, responses), log, isDurable, clock),
+                        new AdminRequestHandler(
+                                state, deliveries, throttle, loop, service.access(), connections, responses),
+                        new ReplayRequestHandler(
+                                new ReplayRequestHandler.ReplayDependencies(state, throttle, loop, responses),
+                                log,
+                                isDurable,
+                                clock),
                         new StartPositionHandler(state, catchUp, log, isDurable, loop, responses),
                         new ScheduleRequestHandler(state, scheduler, responses),
                         new StepDownHandler(leadership, loop, responses),
                         new XaRequestDecoder(new XaRequestExecutor(branches, completion, loop, responses)),
-                        new ReportRequestHandler(subjects, leadership, service.settings(), service.access(), responses, clock)));
+                        new ReportRequestHandler(
+                                subjects, leadership, service.settings(), service.access(), responses, clock)));
     }
 
     private TransactionCheckSender transactionChecks() {
@@ -197,10 +205,7 @@ public final class BrokerCore {
                 clock,
                 state.branches(),
                 new TransactionCheckSender.CheckSenderContext(
-                        state.destinations(),
-                        state.publisher(),
-                        state.producers(),
-                        state.effects()));
+                        state.destinations(), state.publisher(), state.producers(), state.effects()));
     }
 
     private CronScheduler scheduler(ProducerThrottle throttle) {
@@ -318,9 +323,7 @@ public final class BrokerCore {
     }
 
     private void activateFormat() {
-        state.effects()
-                .format()
-                .activate(commonVersion.getAsInt(), state.effects());
+        state.effects().format().activate(commonVersion.getAsInt(), state.effects());
     }
 
     /** Accepts a socket and returns the handler for its frames. */

@@ -3,9 +3,9 @@ package io.epona.broker.delivery;
 import io.epona.broker.destination.BacklogIndex;
 import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.protocol.Durability;
@@ -41,7 +41,11 @@ public final class BacklogIndexer implements BacklogIndex.BacklogMessageSource {
     private boolean isInFlightRemoved;
 
     public BacklogIndexer(
-            BacklogIndexRegistry backlogs, DeliveryScheduler deliveries, MessagePublisher publisher, EffectWriter effects, EpochClock clock) {
+            BacklogIndexRegistry backlogs,
+            DeliveryScheduler deliveries,
+            MessagePublisher publisher,
+            EffectWriter effects,
+            EpochClock clock) {
         this.pending = backlogs.toCatchUp();
         this.deliveries = deliveries;
         this.publisher = publisher;

@@ -95,7 +95,8 @@ public final class DeadLetterMover {
     }
 
     /** Dead-letters a message that has expired or reached its delivery limit. No consumer may still hold it. */
-    DeadLetterOutcome deadLetter(MessageQueue queue, QueueEntryChunk chunk, int index, DeadLetterCause cause, long nowMs) {
+    DeadLetterOutcome deadLetter(
+            MessageQueue queue, QueueEntryChunk chunk, int index, DeadLetterCause cause, long nowMs) {
         String target = cause == DeadLetterCause.EXPIRED
                 ? routes.expiryQueue(queue.fullName())
                 : routes.deadLetterQueue(queue.fullName());
@@ -108,10 +109,12 @@ public final class DeadLetterMover {
         return deadLetter(queue, chunk, index, target, DeadLetterCause.LIMIT, nowMs) == DeadLetterOutcome.MOVED;
     }
 
-    private DeadLetterOutcome deadLetter(MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
+    private DeadLetterOutcome deadLetter(
+            MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
         long number = chunk.number(index);
         long logEnd = traffic.trace().logEnd();
-        DeadLetterOutcome outcome = target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
+        DeadLetterOutcome outcome =
+                target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
         if (outcome != DeadLetterOutcome.TO_BE_KEPT) {
             traffic.trace().onLeft(queue, number, cause.label(), logEnd);
             traffic.onDeadLettered(queue, cause);
@@ -119,7 +122,8 @@ public final class DeadLetterMover {
         return outcome;
     }
 
-    private DeadLetterOutcome tryMove(MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
+    private DeadLetterOutcome tryMove(
+            MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
         if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
@@ -135,7 +139,8 @@ public final class DeadLetterMover {
             move(queue, chunk, index, to, properties(cause, nowMs));
             return DeadLetterOutcome.MOVED;
         } catch (RejectedException e) {
-            LOGGER.warn("message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
+            LOGGER.warn(
+                    "message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
             return DeadLetterOutcome.TO_BE_KEPT;
         }
     }
@@ -160,7 +165,11 @@ public final class DeadLetterMover {
     }
 
     private void describe(
-            MessageQueue queue, QueueEntryChunk chunk, int index, StoredMessage message, Map<String, Object> properties) {
+            MessageQueue queue,
+            QueueEntryChunk chunk,
+            int index,
+            StoredMessage message,
+            Map<String, Object> properties) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         long expirationMs = encoded.expirationMs();
         String scheme = encoded.isForQueue() ? "queue://" : "topic://";

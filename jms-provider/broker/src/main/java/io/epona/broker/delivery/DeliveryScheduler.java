@@ -72,7 +72,12 @@ public final class DeliveryScheduler {
     /** The time of the current {@link #dispatch}. */
     private long dispatchMs;
 
-    public DeliveryScheduler(IndexedLog log, EpochClock clock, DestinationPolicies policies, DequeueHandlers ends, QueuedMessageReader message) {
+    public DeliveryScheduler(
+            IndexedLog log,
+            EpochClock clock,
+            DestinationPolicies policies,
+            DequeueHandlers ends,
+            QueuedMessageReader message) {
         this.policies = policies;
         this.log = log;
         this.journal = log.journal();
@@ -87,7 +92,11 @@ public final class DeliveryScheduler {
     }
 
     /** The collaborators that remove, expire, requeue and count messages. */
-    public record DequeueHandlers(MessageRemover removal, ExpiredMessageHandler expiry, RedeliveryHandler returns, DeliveryStatistics traffic) {}
+    public record DequeueHandlers(
+            MessageRemover removal,
+            ExpiredMessageHandler expiry,
+            RedeliveryHandler returns,
+            DeliveryStatistics traffic) {}
 
     public MessageRemover removal() {
         return removal;

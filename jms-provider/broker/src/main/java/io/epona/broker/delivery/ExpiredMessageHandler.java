@@ -1,9 +1,9 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.store.EffectWriter;
 import io.epona.protocol.Durability;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

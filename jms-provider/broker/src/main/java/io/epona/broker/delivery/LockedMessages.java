@@ -1,8 +1,8 @@
 package io.epona.broker.delivery;
 
+import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.queue.MessageQueue;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;

@@ -30,7 +30,8 @@ public final class MessageDeadlineTimer {
     private BrokerEventLoop.Timer timer;
     private long timerMs = NO_TIMER;
 
-    public MessageDeadlineTimer(ChunkDeadlineHeap deadlines, ExpiredMessageHandler expiry, BrokerEventLoop loop, EpochClock clock) {
+    public MessageDeadlineTimer(
+            ChunkDeadlineHeap deadlines, ExpiredMessageHandler expiry, BrokerEventLoop loop, EpochClock clock) {
         this.deadlines = deadlines;
         this.expiry = expiry;
         this.loop = loop;

@@ -127,7 +127,8 @@ public final class MessagePublisher {
      *
      * @param previous the target of the sender's previous message, which is tried first and is already authorized
      */
-    public SendTarget route(StoredMessage message, SendTarget previous, DestinationAuthorizer sender) throws RejectedException {
+    public SendTarget route(StoredMessage message, SendTarget previous, DestinationAuthorizer sender)
+            throws RejectedException {
         requireWellFormed(message);
         boolean isQueue = encoded.isForQueue();
         if (!isQueue && encoded.destinationKind() != DestinationKind.TOPIC.value()) {
@@ -157,7 +158,8 @@ public final class MessagePublisher {
     public void requireWellFormed(StoredMessage message) {
         read(message);
         if (!encoded.isWellFormed()) {
-            throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "message is truncated: length=" + message.length());
+            throw new ProtocolViolationException(
+                    ErrorCode.MALFORMED_FRAME, "message is truncated: length=" + message.length());
         }
     }
 
@@ -187,7 +189,12 @@ public final class MessagePublisher {
      * @param endsGroup false within a transaction
      * @return whether the message was journaled as persistent
      */
-    public boolean publish(SendTarget target, StoredMessage message, SenderIdentity sender, ProducerSequence origin, boolean endsGroup) {
+    public boolean publish(
+            SendTarget target,
+            StoredMessage message,
+            SenderIdentity sender,
+            ProducerSequence origin,
+            boolean endsGroup) {
         onPublished(target, 1);
         List<MessageQueue> queues = target.selected(message, sender, selected);
         boolean isRetained = target.isRetained();
@@ -201,7 +208,11 @@ public final class MessagePublisher {
 
     /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
     private boolean store(
-            List<MessageQueue> queues, boolean isRetained, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
+            List<MessageQueue> queues,
+            boolean isRetained,
+            StoredMessage message,
+            ProducerSequence origin,
+            boolean endsGroup) {
         read(message);
         boolean isPersistent = isJournalDurable && encoded.isPersistent() && (isRetained || hasDurableQueue(queues));
         if (queues.isEmpty() && !isPersistent) {
@@ -259,7 +270,8 @@ public final class MessagePublisher {
      * @param position the journal position, in a segment that is not about to be dropped
      * @param dueMs the earliest delivery time, or 0 for no delay
      */
-    public void addByReference(MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
+    public void addByReference(
+            MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
         add(subscription, message, number, position, dueMs, false);
     }
 

@@ -175,7 +175,10 @@ public final class OverflowEvictor {
     }
 
     private void drop(MessageQueue queue, QueueEntryChunk chunk, int index) {
-        deliveries.statistics().trace().onLeft(queue, chunk.number(index), DeadLetterMover.DeadLetterCause.LIMIT.label());
+        deliveries
+                .statistics()
+                .trace()
+                .onLeft(queue, chunk.number(index), DeadLetterMover.DeadLetterCause.LIMIT.label());
         deliveries.statistics().onDeadLettered(queue, DeadLetterMover.DeadLetterCause.LIMIT);
         deliveries.remove(queue, chunk, index, dropped);
     }

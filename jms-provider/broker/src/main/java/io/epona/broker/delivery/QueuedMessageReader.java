@@ -1,13 +1,13 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.broker.store.DamageReports;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.MessageRecord;
-import io.epona.broker.store.BrokerMessageEncoder;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -97,7 +97,10 @@ public final class QueuedMessageReader {
      */
     private static StoredMessage placeholder(QueueName queue) {
         StoredMessage empty = new BrokerMessageEncoder()
-                .encode(new BrokerMessageEncoder.MessageContent(!queue.isTopic(), queue.destination(), "", Map.of(), ""), 0);
+                .encode(
+                        new BrokerMessageEncoder.MessageContent(
+                                !queue.isTopic(), queue.destination(), "", Map.of(), ""),
+                        0);
         return new StoredMessage(empty.buffer(), empty.offset(), empty.length(), empty.checksumToKeep() == 1 ? 2 : 1);
     }
 

@@ -1,10 +1,10 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryAttributes;
-import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.RequeueEffects;
@@ -35,7 +35,12 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private boolean isFirst;
     private long nowMs;
 
-    public RedeliveryHandler(DeadLetterMover deadLetters, ExpiredMessageHandler expiry, MessageRemover removal, EffectWriter effects, EpochClock clock) {
+    public RedeliveryHandler(
+            DeadLetterMover deadLetters,
+            ExpiredMessageHandler expiry,
+            MessageRemover removal,
+            EffectWriter effects,
+            EpochClock clock) {
         this.deadLetters = deadLetters;
         this.expiry = expiry;
         this.removal = removal;

@@ -7,7 +7,8 @@ import io.epona.broker.queue.ScanBudget;
 import io.epona.broker.selector.MessageSelector;
 
 /** Filters queue entries with a JMS message selector. */
-record SelectorFilter(MessageSelector selector, IndexPrefilter sieve, QueuedMessageReader message) implements QueueEntryFilter {
+record SelectorFilter(MessageSelector selector, IndexPrefilter sieve, QueuedMessageReader message)
+        implements QueueEntryFilter {
     /** A long selector costs as much as many short ones. */
     private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
 

@@ -165,7 +165,8 @@ public final class DestinationPolicies {
             overrides.remove(key(name, isTopic));
         } else {
             Tracking.Trace trace = properties.over(settings.tracking(name)).trace();
-            overrides.put(key(name, isTopic), new PolicyOverride(properties, properties.over(settings.policy(name)), trace));
+            overrides.put(
+                    key(name, isTopic), new PolicyOverride(properties, properties.over(settings.policy(name)), trace));
         }
         deadLetterQueues = null;
         onChange.accept(key(name, isTopic));

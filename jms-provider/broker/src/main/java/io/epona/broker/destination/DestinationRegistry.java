@@ -175,7 +175,8 @@ public final class DestinationRegistry {
         return subscriptions.get(key);
     }
 
-    public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition terms) throws RejectedException {
+    public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition terms)
+            throws RejectedException {
         DestinationNameValidator.check(key.name());
         topics.checkRoom(terms.topic());
         DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, terms, 0);
@@ -268,7 +269,8 @@ public final class DestinationRegistry {
         return topic;
     }
 
-    public DurableSubscription restoreSubscription(int number, SubscriptionKey key, SubscriptionDefinition terms, long position) {
+    public DurableSubscription restoreSubscription(
+            int number, SubscriptionKey key, SubscriptionDefinition terms, long position) {
         registerNumber(number, position);
         DurableSubscription known = subscriptions.get(key);
         if (known != null && known.queue().number() == number) {

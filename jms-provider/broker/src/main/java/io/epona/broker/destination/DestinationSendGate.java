@@ -29,7 +29,8 @@ public final class DestinationSendGate {
 
     private boolean isRetired;
 
-    DestinationSendGate(SendTargetRegistry targets, SendTarget target, DestinationLimits limits, DestinationProperties properties) {
+    DestinationSendGate(
+            SendTargetRegistry targets, SendTarget target, DestinationLimits limits, DestinationProperties properties) {
         this.targets = targets;
         this.target = target;
         this.limits = limits;

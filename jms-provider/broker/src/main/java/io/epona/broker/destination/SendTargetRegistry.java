@@ -107,7 +107,8 @@ public final class SendTargetRegistry {
     void applyPolicies(SendTarget target) {
         DestinationLimits limits = policies.limits(target.nameText(), !target.isQueue());
         DestinationProperties properties = policies.properties(target.nameText(), !target.isQueue());
-        target.setRetained(policies.retention(target.nameText(), !target.isQueue()).isAny());
+        target.setRetained(
+                policies.retention(target.nameText(), !target.isQueue()).isAny());
         DestinationSendGate former = target.sendGate();
         boolean isFree = !limits.isAny() && !properties.isPausedForSenders();
         target.setSendGate(isFree ? null : new DestinationSendGate(this, target, limits, properties));

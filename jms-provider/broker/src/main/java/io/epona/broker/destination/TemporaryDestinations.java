@@ -101,7 +101,8 @@ public final class TemporaryDestinations {
     }
 
     /** Creates a temporary destination, or returns it to its reconnected owner. */
-    public OwnedTemporaryDestination create(SenderIdentity owner, String name, boolean isQueue) throws RejectedException {
+    public OwnedTemporaryDestination create(SenderIdentity owner, String name, boolean isQueue)
+            throws RejectedException {
         if (!isTemporary(name)) {
             throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION,
@@ -113,14 +114,17 @@ public final class TemporaryDestinations {
             known = add(name, isQueue);
         } else if (known.owner() != null && known.owner() != owner) {
             throw new RejectedException(
-                    ErrorCode.INVALID_DESTINATION, "temporary destination belongs to another connection: " + describe(name, isQueue));
+                    ErrorCode.INVALID_DESTINATION,
+                    "temporary destination belongs to another connection: " + describe(name, isQueue));
         }
         known.setOwner(owner);
         return known;
     }
 
     private OwnedTemporaryDestination add(String name, boolean isQueue) {
-        OwnedTemporaryDestination added = isQueue ? new OwnedTemporaryDestination(newQueue.apply(name)) : new OwnedTemporaryDestination(new Topic(NO_NUMBER, name));
+        OwnedTemporaryDestination added = isQueue
+                ? new OwnedTemporaryDestination(newQueue.apply(name))
+                : new OwnedTemporaryDestination(new Topic(NO_NUMBER, name));
         mapFor(isQueue).put(name, added);
         return added;
     }

@@ -57,8 +57,8 @@ public final class Topic {
     void extendTo(Topic other) {
         if (matches(other.name)) {
             matching.add(other);
-            subscriptions.forEach(
-                    subscription -> other.join(subscription, admissions.getOrDefault(subscription, SubscriptionFilter.ALL)));
+            subscriptions.forEach(subscription ->
+                    other.join(subscription, admissions.getOrDefault(subscription, SubscriptionFilter.ALL)));
         }
     }
 

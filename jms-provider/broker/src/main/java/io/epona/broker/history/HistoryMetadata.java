@@ -141,7 +141,8 @@ public final class HistoryMetadata implements JournaledState {
     public long completeAfter(int destination) {
         long dropped = segments.dropped();
         long last = dropped;
-        for (CommittedLargeTransaction truncated : commits.headMap(dropped, true).values()) {
+        for (CommittedLargeTransaction truncated :
+                commits.headMap(dropped, true).values()) {
             last = truncated.involves(destination) ? Math.max(last, truncated.lastMessage()) : last;
         }
         return last;
@@ -193,7 +194,8 @@ public final class HistoryMetadata implements JournaledState {
 
     private void restore(HistoryDeletedDecoder effect) {
         lastRecovered = Math.max(lastRecovered, effect.lastMessage());
-        deletions.merge(new DeletedDestinationKey(effect.kind() == Kind.QUEUE, effect.name()), effect.lastMessage(), Math::max);
+        deletions.merge(
+                new DeletedDestinationKey(effect.kind() == Kind.QUEUE, effect.name()), effect.lastMessage(), Math::max);
     }
 
     private void restore(HistoryCommittedDecoder effect) {

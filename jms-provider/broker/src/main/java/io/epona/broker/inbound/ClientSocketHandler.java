@@ -94,10 +94,9 @@ public final class ClientSocketHandler {
         this.peer = peer;
         this.authenticator = new HandshakeAuthenticator(access, frames, peer);
         this.timer = loop.schedule(
-                        Protocol.HANDSHAKE_TIMEOUT_MS,
-                        () -> fail(
-                                ErrorCode.HANDSHAKE_TIMEOUT,
-                                "no complete Hello: waitedMs=" + Protocol.HANDSHAKE_TIMEOUT_MS));
+                Protocol.HANDSHAKE_TIMEOUT_MS,
+                () -> fail(
+                        ErrorCode.HANDSHAKE_TIMEOUT, "no complete Hello: waitedMs=" + Protocol.HANDSHAKE_TIMEOUT_MS));
     }
 
     private void transitionTo(State next) {
@@ -176,7 +175,8 @@ public final class ClientSocketHandler {
             case AuthenticateDecoder.TEMPLATE_ID ->
                 authenticator.onAuthenticate(new AuthenticateDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ProofDecoder.TEMPLATE_ID ->
-                onAuthenticationResult(authenticator.onProof(new ProofDecoder().wrapAndApplyHeader(buffer, offset, header)));
+                onAuthenticationResult(
+                        authenticator.onProof(new ProofDecoder().wrapAndApplyHeader(buffer, offset, header)));
             default ->
                 throw new ProtocolViolationException(
                         ErrorCode.PROTOCOL_VIOLATION, "Hello must come first: template=" + header.templateId());
@@ -203,7 +203,8 @@ public final class ClientSocketHandler {
         String clientId = hello.clientId();
         String name = hello.product();
         try {
-            ConnectionRegistry.AdmittedConnection admission = acceptor.connections().admit(peer, user, id, clientId, name, isResuming);
+            ConnectionRegistry.AdmittedConnection admission =
+                    acceptor.connections().admit(peer, user, id, clientId, name, isResuming);
             transitionTo(State.OPEN);
             acceptor.onHandshakeEnded(this);
             if (access.users().isConfigured()) {
@@ -218,16 +219,15 @@ public final class ClientSocketHandler {
             timer = loop.schedule(heartbeatMs, this::heartbeat);
             peer.onHandshakeComplete();
             frames.welcome(
-                            peer,
-                            new BrokerFrameEncoder.WelcomeFields(
-                                    version,
-                                    admission.isResumed(),
-                                    acceptor.runId(),
-                                    heartbeatMs,
-                                    settings.resumeGraceMs(),
-                                    access.hasPermissionRules()
-                                            || destinations.targets()
-                                                    .mayReject()));
+                    peer,
+                    new BrokerFrameEncoder.WelcomeFields(
+                            version,
+                            admission.isResumed(),
+                            acceptor.runId(),
+                            heartbeatMs,
+                            settings.resumeGraceMs(),
+                            access.hasPermissionRules()
+                                    || destinations.targets().mayReject()));
         } catch (RejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
         }

@@ -22,7 +22,8 @@ public final class ConnectionAcceptor {
     private final SendTargetPrefetcher nextSends;
     private final long runId = new SecureRandom().nextLong();
 
-    public ConnectionAcceptor(SessionDependencies service, ConnectionRegistry connections, ClientRequestDecoder requests) {
+    public ConnectionAcceptor(
+            SessionDependencies service, ConnectionRegistry connections, ClientRequestDecoder requests) {
         this.service = service;
         this.connections = connections;
         this.requests = requests;

@@ -39,7 +39,8 @@ final class HandshakeAuthenticator {
     void onAuthenticate(AuthenticateDecoder frame) {
         checkProtocol(frame.magic(), frame.protocolVersion());
         if (exchange != null) {
-            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
         }
         if (!access.users().isConfigured()) {
             throw new ProtocolViolationException(
@@ -84,8 +85,9 @@ final class HandshakeAuthenticator {
         }
         if (signature == null || access.users().user(exchange.user()) == null) {
             // In-process clients do not guess passwords, and the HTTP port has its own backoff.
-            long delayMs =
-                    peer.remoteAddress().startsWith(IN_VM) ? 0 : access.loginBackoff().onFailure(address());
+            long delayMs = peer.remoteAddress().startsWith(IN_VM)
+                    ? 0
+                    : access.loginBackoff().onFailure(address());
             return new AuthenticationResult.Rejected(delayMs, "user or password wrong: user=" + exchange.user());
         }
         access.loginBackoff().onSuccess(address());
@@ -99,7 +101,8 @@ final class HandshakeAuthenticator {
      */
     User user() {
         if (exchange != null && !isAuthenticated) {
-            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "Hello before authentication is complete");
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "Hello before authentication is complete");
         }
         return exchange == null ? certificateUser() : scramUser();
     }
@@ -124,7 +127,8 @@ final class HandshakeAuthenticator {
                 .orElse(null);
         if (named == null && !access.users().isAnonymousAllowed()) {
             throw names.isEmpty()
-                    ? new ProtocolViolationException(ErrorCode.AUTHENTICATION_REQUIRED, "connect with user and password")
+                    ? new ProtocolViolationException(
+                            ErrorCode.AUTHENTICATION_REQUIRED, "connect with user and password")
                     : new ProtocolViolationException(
                             ErrorCode.AUTHENTICATION_FAILED, "certificate matches no user: names=" + names);
         }
@@ -152,6 +156,7 @@ final class HandshakeAuthenticator {
 
     private static ProtocolViolationException malformed(ScramException e) {
         return (ProtocolViolationException)
-                new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "not SCRAM-SHA-256: " + e.getMessage()).initCause(e);
+                new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "not SCRAM-SHA-256: " + e.getMessage())
+                        .initCause(e);
     }
 }

@@ -64,9 +64,11 @@ public final class XaRequestDecoder implements RequestHandler {
         byte[] qualifier = new byte[frame.qualifierLength()];
         frame.getQualifier(qualifier, 0, qualifier.length);
         if (timeoutMs < 0) {
-            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
         }
-        XaBranchAssociations.XaStartRequest requested = new XaBranchAssociations.XaStartRequest(xid(formatId, globalId, qualifier), part, kind, timeoutMs);
+        XaBranchAssociations.XaStartRequest requested =
+                new XaBranchAssociations.XaStartRequest(xid(formatId, globalId, qualifier), part, kind, timeoutMs);
         requests.start(connection, session, request, requested);
     }
 
@@ -94,8 +96,8 @@ public final class XaRequestDecoder implements RequestHandler {
         frame.getGlobalId(globalId, 0, globalId.length);
         byte[] qualifier = new byte[frame.qualifierLength()];
         frame.getQualifier(qualifier, 0, qualifier.length);
-        XaBranchAssociations.XaEndRequest requested =
-                new XaBranchAssociations.XaEndRequest(xid(formatId, globalId, qualifier), part, kind, isRollbackOnly, sendCount, ranges);
+        XaBranchAssociations.XaEndRequest requested = new XaBranchAssociations.XaEndRequest(
+                xid(formatId, globalId, qualifier), part, kind, isRollbackOnly, sendCount, ranges);
         requests.end(connection, session, request, requested);
     }
 

@@ -69,10 +69,7 @@ final class IndexThread implements Closeable {
                 if (last != null) {
                     // Happens after running as a standby, which overwrites segments and maintains no indexes.
                     LOGGER.info(
-                            "rebuilding indexes: directory={} count={} cause={}",
-                            disk,
-                            unusableCount,
-                            last.toString());
+                            "rebuilding indexes: directory={} count={} cause={}", disk, unusableCount, last.toString());
                 }
             } catch (IOException e) {
                 LOGGER.warn("indexes cannot be listed: directory={}", disk, e);

@@ -2,8 +2,8 @@ package io.epona.broker.index;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.RecordView;
-import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -102,7 +102,8 @@ public final class OfflineMessageReader implements Closeable {
         RawSegmentReader file = open.get(segment.basePosition());
         if (file == null) {
             if (open.size() == OPEN_LIMIT) {
-                Map.Entry<Long, RawSegmentReader> eldest = open.entrySet().iterator().next();
+                Map.Entry<Long, RawSegmentReader> eldest =
+                        open.entrySet().iterator().next();
                 open.remove(eldest.getKey());
                 eldest.getValue().close();
             }

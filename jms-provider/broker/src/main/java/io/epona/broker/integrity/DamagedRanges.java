@@ -1,7 +1,7 @@
 package io.epona.broker.integrity;
 
-import io.epona.broker.store.VerifyingLogCursor;
 import io.epona.broker.store.DamageReports;
+import io.epona.broker.store.VerifyingLogCursor;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import java.util.Map;

@@ -35,7 +35,8 @@ public final class LogScrubber {
     private long startedNs;
 
     /** @param bytesPerSecond positive */
-    public LogScrubber(Journal journal, DamageReports reports, BrokerEventLoop loop, EpochClock clock, long bytesPerSecond) {
+    public LogScrubber(
+            Journal journal, DamageReports reports, BrokerEventLoop loop, EpochClock clock, long bytesPerSecond) {
         this.journal = journal;
         this.reports = reports;
         this.loop = loop;

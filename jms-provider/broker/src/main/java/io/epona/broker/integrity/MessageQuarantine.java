@@ -210,7 +210,8 @@ public final class MessageQuarantine {
     private SendTarget target() {
         try {
             state.destinations().createQueue(DestinationSettings.QUARANTINE_QUEUE);
-            return state.destinations().target(DestinationSettings.QUARANTINE_QUEUE, true, DestinationAuthorizer.BROKER);
+            return state.destinations()
+                    .target(DestinationSettings.QUARANTINE_QUEUE, true, DestinationAuthorizer.BROKER);
         } catch (RejectedException e) {
             throw new IllegalStateException("quarantine queue cannot be created", e);
         }

@@ -142,7 +142,8 @@ public final class EncodedMessage {
 
     /** Whether the properties may contain a group id. Older clients do not set the flag. */
     public boolean mayHaveGroup() {
-        return decoder.flags().grouped() || header.version() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;
+        return decoder.flags().grouped()
+                || header.version() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;
     }
 
     /** Whether the correlation id is a provider-specific byte array, not a string. */

@@ -42,7 +42,8 @@ public final class DamageTolerantJournal implements Closeable {
         }
     }
 
-    private static DamageTolerantJournal stage(Path directory, Path elsewhere) throws IOException, JournalOpenException {
+    private static DamageTolerantJournal stage(Path directory, Path elsewhere)
+            throws IOException, JournalOpenException {
         String prefix = "epona-staging";
         Path stagingDirectory =
                 elsewhere == null ? Files.createTempDirectory(prefix) : Files.createTempDirectory(elsewhere, prefix);

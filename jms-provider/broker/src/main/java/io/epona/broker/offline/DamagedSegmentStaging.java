@@ -109,8 +109,8 @@ public final class DamagedSegmentStaging {
                 }
             }
         }
-        throw new IOException("cannot determine the journal id, which is needed to verify records: directory="
-                + source + " segments=" + files.size());
+        throw new IOException("cannot determine the journal id, which is needed to verify records: directory=" + source
+                + " segments=" + files.size());
     }
 
     private static boolean holdsRecords(RawSegmentReader segment, long id) throws IOException {
@@ -179,7 +179,10 @@ public final class DamagedSegmentStaging {
             Files.createSymbolicLink(staged, file.toRealPath());
         } else {
             String was = segment.isHeaderIntact() ? "is inconsistent with the other segments" : "is damaged";
-            report("segment header " + was + ", rebuilt: length=" + length, base, base + RawSegmentReader.HEADER_LENGTH);
+            report(
+                    "segment header " + was + ", rebuilt: length=" + length,
+                    base,
+                    base + RawSegmentReader.HEADER_LENGTH);
             Files.copy(file, staged);
             overwriteHeader(staged, segment.rebuiltHeader(journalId, length, isFirst ? base : previousEnd));
         }
@@ -190,10 +193,12 @@ public final class DamagedSegmentStaging {
     }
 
     private static int guessLength(RawSegmentReader segment, long base, Long next) {
-        long fileLength =
-                (segment.length() + RawSegmentReader.LENGTH_UNIT - 1) / RawSegmentReader.LENGTH_UNIT * RawSegmentReader.LENGTH_UNIT;
+        long fileLength = (segment.length() + RawSegmentReader.LENGTH_UNIT - 1)
+                / RawSegmentReader.LENGTH_UNIT
+                * RawSegmentReader.LENGTH_UNIT;
         long said = segment.segmentLength();
-        boolean isPlausible = said >= fileLength && said <= MAX_SEGMENT_LENGTH && said % RawSegmentReader.LENGTH_UNIT == 0;
+        boolean isPlausible =
+                said >= fileLength && said <= MAX_SEGMENT_LENGTH && said % RawSegmentReader.LENGTH_UNIT == 0;
         long length = isPlausible && (next == null || base + said <= next) ? said : fileLength;
         boolean isShort = next != null && base + length < next && next - base <= 2 * length;
         return (int) (isShort ? next - base : length);
@@ -221,8 +226,8 @@ public final class DamagedSegmentStaging {
 
     private void fillGap(long from, long to) throws IOException {
         if (to - from > MAX_GAP_LENGTH || (to - from) % RawSegmentReader.LENGTH_UNIT != 0) {
-            throw new IOException(
-                    "gap between segments is implausible: directory=" + source + " from=" + name(from) + " to=" + name(to));
+            throw new IOException("gap between segments is implausible: directory=" + source + " from=" + name(from)
+                    + " to=" + name(to));
         }
         long base = from;
         while (base < to) {

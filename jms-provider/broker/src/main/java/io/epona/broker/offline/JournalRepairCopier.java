@@ -45,7 +45,8 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
      * @param content the summary of the journal to copy
      * @param onPosition receives the original position of each copied record
      */
-    public JournalRepairCopier(Path directory, JournalContentSummary content, LongConsumer onPosition) throws JournalOpenException {
+    public JournalRepairCopier(Path directory, JournalContentSummary content, LongConsumer onPosition)
+            throws JournalOpenException {
         this.content = content;
         this.onPosition = onPosition;
         JournalConfig config = JournalConfig.builder(directory)
@@ -63,12 +64,13 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
             if (queue.isNamed() && queue.isSubscription()) {
                 restoreTopic(queue, topics);
             } else if (!queue.isNamed() && queue.name() != null && isFree(queue.name())) {
-                notes.add("queue name was restored from its messages: number=" + queue.queue() + " name=" + queue.name());
+                notes.add(
+                        "queue name was restored from its messages: number=" + queue.queue() + " name=" + queue.name());
                 effects.destinationCreated((int) queue.queue(), true, queue.name());
                 recordCount++;
             } else if (!queue.isNamed() && queue.liveCount() > 0) {
-                notes.add("messages belong to an unknown queue or subscription: number=" + queue.queue()
-                        + " topic=" + content.topicOf(queue) + " messages=" + queue.liveCount());
+                notes.add("messages belong to an unknown queue or subscription: number=" + queue.queue() + " topic="
+                        + content.topicOf(queue) + " messages=" + queue.liveCount());
                 hasNameless = true;
             }
         }
@@ -91,8 +93,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         }
         String name = subscription.topicOfMessages();
         if (name == null) {
-            notes.add("subscription is omitted because its topic is unknown: "
-                    + content.nameOf(subscription.queue()));
+            notes.add("subscription is omitted because its topic is unknown: " + content.nameOf(subscription.queue()));
             leftOut.add(subscription.queue());
         } else {
             notes.add("topic name was restored from a subscription's messages: number=" + topic + " name=" + name);
@@ -104,7 +105,10 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
 
     /** Prevents the number of an unknown queue from being assigned to a new one. */
     private void reserveNumbers() {
-        long last = content.queues().stream().mapToLong(QueueContentSummary::queue).max().orElse(0);
+        long last = content.queues().stream()
+                .mapToLong(QueueContentSummary::queue)
+                .max()
+                .orElse(0);
         effects.numbersGiven(0, (int) last);
         recordCount++;
     }
@@ -122,7 +126,8 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     @Override
     public void onRecord(RecordView view) {
         // The copy has other positions, and starts at 0.
-        if (view.type() == ExpectedLogStart.TYPE || view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
+        if (view.type() == ExpectedLogStart.TYPE
+                || view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
             return;
         }
         if (!isInGroup && view.timestampMs() != timestampMs) {

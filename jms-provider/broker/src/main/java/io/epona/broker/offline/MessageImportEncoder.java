@@ -112,7 +112,8 @@ public final class MessageImportEncoder {
         return new ImportSubscriptionTarget(clientId, name, selector, isShared, isNoLocal, deliveryCount);
     }
 
-    private static byte[] encode(ImportedMessageFields fields, String destination, Options options) throws BadMessageException {
+    private static byte[] encode(ImportedMessageFields fields, String destination, Options options)
+            throws BadMessageException {
         boolean hasOther = fields.has("jmsDestination");
         String sentTo = hasOther ? destination("jmsDestination", fields.text("jmsDestination")) : destination;
         String replyTo = fields.has("replyTo") ? destination("replyTo", fields.text("replyTo")) : null;

@@ -74,7 +74,8 @@ final class TypedValueImportEncoder {
                 yield new Entry(encodedName, ValueKind.DOUBLE, bits, NOTHING);
             }
             case "string" -> new Entry(encodedName, ValueKind.TEXT, 0, Utf8.encode((String) value));
-            case "bytes" -> new Entry(encodedName, ValueKind.BYTES, 0, ImportedMessageFields.decode(field, (String) value));
+            case "bytes" ->
+                new Entry(encodedName, ValueKind.BYTES, 0, ImportedMessageFields.decode(field, (String) value));
             default -> throw new BadMessageException("value type is unknown: field=" + field + " type=" + type);
         };
     }

@@ -152,7 +152,9 @@ final class ConsumerDispatcher {
             return;
         }
         for (QueueConsumer each : attached) {
-            exclusiveConsumer = exclusiveConsumer == null || each.priority() > exclusiveConsumer.priority() ? each : exclusiveConsumer;
+            exclusiveConsumer = exclusiveConsumer == null || each.priority() > exclusiveConsumer.priority()
+                    ? each
+                    : exclusiveConsumer;
         }
         if (exclusiveConsumer != null && add(exclusiveConsumer)) {
             onWork.run();

@@ -35,7 +35,8 @@ public final class DispatchTurn {
      * @param sharers how many queues are dispatched in this duty cycle and share the scan budget
      * @return this
      */
-    public DispatchTurn begin(long newDurablePosition, long newNowMs, int newLimit, int sharers, QueueEntryVisitor newOnExpired) {
+    public DispatchTurn begin(
+            long newDurablePosition, long newNowMs, int newLimit, int sharers, QueueEntryVisitor newOnExpired) {
         visibility.hideFromPosition(newDurablePosition);
         nowMs = newNowMs;
         limit = newLimit;

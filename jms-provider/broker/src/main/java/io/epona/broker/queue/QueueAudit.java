@@ -72,7 +72,9 @@ public final class QueueAudit {
             bytes += chunk.length(i);
             delayed += chunk.state(i) == QueueEntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
-            if (isServed && chunk.deadlineMs(i) != ChunkDeadlineHeap.NEVER && chunk.heapIndex() == ChunkDeadlineHeap.NOT_IN_HEAP) {
+            if (isServed
+                    && chunk.deadlineMs(i) != ChunkDeadlineHeap.NEVER
+                    && chunk.heapIndex() == ChunkDeadlineHeap.NOT_IN_HEAP) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }
         }

@@ -238,7 +238,8 @@ public final class QueueEntryChunk {
             expirationsMs[index] = expirationMs;
         }
         int deliveryCount = Math.max(wasGone ? 0 : deliveryCount(index), QueueEntryAttributes.deliveryCount(newTraits));
-        int replaced = QueueEntryAttributes.of(QueueEntryAttributes.shares(newTraits), QueueEntryAttributes.isSpilled(newTraits), deliveryCount);
+        int replaced = QueueEntryAttributes.of(
+                QueueEntryAttributes.shares(newTraits), QueueEntryAttributes.isSpilled(newTraits), deliveryCount);
         setReady(index, position, length, replaced);
         retainedBytes += share(index);
         if (dueMs != 0) {
@@ -349,7 +350,8 @@ public final class QueueEntryChunk {
     /** Restores a requeued message's delivery count and, unless 0, its redelivery time. */
     void restoreRequeued(int index, int count, long dueMs) {
         int former = traitsWithState(index);
-        int returned = QueueEntryAttributes.of(QueueEntryAttributes.shares(former), QueueEntryAttributes.isSpilled(former), count);
+        int returned = QueueEntryAttributes.of(
+                QueueEntryAttributes.shares(former), QueueEntryAttributes.isSpilled(former), count);
         setTraits(index, QueueEntryAttributes.withState(returned, QueueEntryState.READY));
         if (dueMs != 0) {
             delay(index, dueMs);
@@ -395,7 +397,8 @@ public final class QueueEntryChunk {
         boolean isLive = !isGone(index);
         retainedBytes -= isLive ? share(index) : 0;
         setPosition(index, position);
-        int moved = QueueEntryAttributes.of(shares, QueueEntryAttributes.isSpilled(traitsWithState(index)), deliveryCount(index));
+        int moved = QueueEntryAttributes.of(
+                shares, QueueEntryAttributes.isSpilled(traitsWithState(index)), deliveryCount(index));
         setTraits(index, QueueEntryAttributes.withState(moved, state(index)));
         retainedBytes += isLive ? share(index) : 0;
     }

@@ -24,9 +24,17 @@ public final class QueueInsertion {
             }
             return;
         }
-        assert queue.lockedCount() == 0 && !lane.find(entry.number()) : "message is already in the queue, or others are in flight";
-        queue.recovery().restore(
-                entry.number(), entry.position(), entry.length(), entry.priority(), 0, entry.dueMs(), entry.traits());
+        assert queue.lockedCount() == 0 && !lane.find(entry.number())
+                : "message is already in the queue, or others are in flight";
+        queue.recovery()
+                .restore(
+                        entry.number(),
+                        entry.position(),
+                        entry.length(),
+                        entry.priority(),
+                        0,
+                        entry.dueMs(),
+                        entry.traits());
         queue.addedCount++;
         queue.delayedCount += entry.dueMs() == 0 ? 0 : 1;
         if (entry.group() != MessageGroupKey.NONE) {

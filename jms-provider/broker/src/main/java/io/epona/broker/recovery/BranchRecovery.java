@@ -15,10 +15,10 @@ import io.epona.broker.store.BranchEffects;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.XaBranch;
 import io.epona.broker.transaction.XaBranchStore;
 import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.transaction.LargeTransaction;
 import io.epona.protocol.BranchXid;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -65,7 +65,11 @@ public final class BranchRecovery {
         MessageQueue byNumber(int number);
     }
 
-    public BranchRecovery(XaBranchStore store, InMemoryMessageStore memory, MessagePublisher publisher, LargeTransactionRecovery pending) {
+    public BranchRecovery(
+            XaBranchStore store,
+            InMemoryMessageStore memory,
+            MessagePublisher publisher,
+            LargeTransactionRecovery pending) {
         this.pending = pending;
         this.store = store;
         this.memory = memory;
@@ -146,8 +150,8 @@ public final class BranchRecovery {
         BranchXid xid = BranchXid.of(formatId, globalId(effect), qualifier(effect));
         RecoveredWork work = work(number, position);
         work.xid = xid;
-        XaBranch branch =
-                new XaBranch(xid, new BranchEffects.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
+        XaBranch branch = new XaBranch(
+                xid, new BranchEffects.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
         producers.forEachLong(branch::addProducer);
         work.sent.restoreSender(senderOf(branch));
         branch.prepare(number, preparedMs);
@@ -207,8 +211,8 @@ public final class BranchRecovery {
 
     private static void lock(XaBranch branch, MessageQueue queue, LongArrayList messageNumbers) {
         if (queue != null) {
-            messageNumbers.forEachLong(number ->
-                    HeldMessageLocks.lockNumber(queue, number, (chunk, index) -> branch.work().addConsumed(queue, chunk, index)));
+            messageNumbers.forEachLong(number -> HeldMessageLocks.lockNumber(
+                    queue, number, (chunk, index) -> branch.work().addConsumed(queue, chunk, index)));
         }
     }
 

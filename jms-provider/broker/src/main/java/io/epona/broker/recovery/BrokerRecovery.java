@@ -3,8 +3,8 @@ package io.epona.broker.recovery;
 import io.epona.broker.delivery.MessagePublisher;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.SubscriptionDefinition;
+import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
@@ -29,8 +29,8 @@ import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.history.HistoryMetadata;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.MessageGroupKey;
-import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.schedule.CronScheduleRegistry;
 import io.epona.broker.selector.MessageGroupReader;
 import io.epona.broker.settings.DestinationProperties;
@@ -155,8 +155,8 @@ public final class BrokerRecovery implements RecoveryHandler {
         } catch (RuntimeException e) {
             String place = position == 0 ? "checkpoint (without it, the log is read)" : "log";
             throw new IllegalStateException(
-                    "cannot apply effect: recordType=" + type + " position=" + position + " in=" + place
-                            + " cause=" + e.getMessage(),
+                    "cannot apply effect: recordType=" + type + " position=" + position + " in=" + place + " cause="
+                            + e.getMessage(),
                     e);
         }
     }
@@ -349,7 +349,8 @@ public final class BrokerRecovery implements RecoveryHandler {
         String selector = effect.selector();
         // Subscriptions of an unknown topic are skipped: its record follows, and theirs are repeated after it.
         if (topic != null) {
-            SubscriptionDefinition terms = new SubscriptionDefinition(topic, SelectorTextParser.restore(selector), isShared, isNoLocal);
+            SubscriptionDefinition terms =
+                    new SubscriptionDefinition(topic, SelectorTextParser.restore(selector), isShared, isNoLocal);
             adoptPlaceholder(destinations
                     .restoreSubscription(number, key, terms, position)
                     .queue());

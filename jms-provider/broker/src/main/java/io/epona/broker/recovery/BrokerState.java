@@ -51,8 +51,10 @@ public record BrokerState(
         LogReferences references = new LogReferences();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
         SendTargetRegistry targets = new SendTargetRegistry(policies, clock);
-        DestinationRegistry destinations = new DestinationRegistry(effects, onWork, deadlines, policies, targets, isAutoCreated);
-        MessagePublisher publisher = new MessagePublisher(destinations, effects, memory, references, settings.isDurable(), clock);
+        DestinationRegistry destinations =
+                new DestinationRegistry(effects, onWork, deadlines, policies, targets, isAutoCreated);
+        MessagePublisher publisher =
+                new MessagePublisher(destinations, effects, memory, references, settings.isDurable(), clock);
         HistoryMetadata history = new HistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(

@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.store.CheckpointSink;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectWriter;
@@ -119,8 +119,9 @@ public final class Checkpointer {
         effects.open(sink);
         isCommitted = false;
         writeNumbers();
-        statements =
-                recorded.stream().flatMap(part -> part.checkpointSteps().stream()).iterator();
+        statements = recorded.stream()
+                .flatMap(part -> part.checkpointSteps().stream())
+                .iterator();
         queues = state.destinations().durableQueuesSnapshot().iterator();
         nextQueue();
     }

@@ -6,16 +6,16 @@ import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.effects.PendingIndexedDecoder;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageGroupKey;
-import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.selector.MessageGroupReader;
 import io.epona.broker.store.PackedQueueEntries;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
-import io.epona.broker.transaction.LargeTransactionStore;
 import io.epona.broker.transaction.LargeTransactionIterator;
+import io.epona.broker.transaction.LargeTransactionStore;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
@@ -123,7 +123,8 @@ public final class LargeTransactionRecovery {
         }
     }
 
-    private static void move(LargeTransactionIterator walk, long shift, IntArrayList targets, IntFunction<MessageQueue> queues) {
+    private static void move(
+            LargeTransactionIterator walk, long shift, IntArrayList targets, IntFunction<MessageQueue> queues) {
         QueueEntryChunk chunk = walk.chunk();
         int index = walk.index();
         int traits = QueueEntryAttributes.of(targets.size(), false, 0);
@@ -131,14 +132,15 @@ public final class LargeTransactionRecovery {
         long group = MessageGroupKey.asSent(chunk.group(index));
         for (int i = 0; i < targets.size(); i++) {
             MessageQueue queue = queues.apply(targets.getInt(i));
-            queue.recovery().restore(
-                    number,
-                    chunk.position(index),
-                    chunk.length(index),
-                    walk.priority(),
-                    chunk.expirationMs(index),
-                    chunk.dueMs(index),
-                    traits);
+            queue.recovery()
+                    .restore(
+                            number,
+                            chunk.position(index),
+                            chunk.length(index),
+                            walk.priority(),
+                            chunk.expirationMs(index),
+                            chunk.dueMs(index),
+                            traits);
             if (group != MessageGroupKey.NONE) {
                 queue.recovery().restoreGroup(number, walk.priority(), group);
             }

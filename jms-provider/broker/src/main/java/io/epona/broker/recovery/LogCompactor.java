@@ -1,16 +1,16 @@
 package io.epona.broker.recovery;
 
+import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.VerifyingLogCursor;
-import io.epona.broker.store.VerifyingLogCursor.StepResult;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.LogReferences;
 import io.epona.broker.store.ExpectedLogStart;
-import io.epona.broker.store.MessageRecord;
 import io.epona.broker.store.JournaledState;
+import io.epona.broker.store.LogReferences;
+import io.epona.broker.store.MessageRecord;
+import io.epona.broker.store.VerifyingLogCursor;
+import io.epona.broker.store.VerifyingLogCursor.StepResult;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -108,7 +108,11 @@ public final class LogCompactor implements QueueEntryVisitor {
      * @param retained the part of the log that is kept although it is not live
      */
     public LogCompactor(
-            Journal journal, BrokerState state, List<JournaledState> recorded, LogRetention retained, LongSupplier nanoTime) {
+            Journal journal,
+            BrokerState state,
+            List<JournaledState> recorded,
+            LogRetention retained,
+            LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.retained = retained;
         this.journal = journal;
@@ -148,7 +152,8 @@ public final class LogCompactor implements QueueEntryVisitor {
         } catch (JournalFailedException e) {
             // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
             isSuspended = true;
-            LOGGER.error("compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
+            LOGGER.error(
+                    "compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
         }
         return !isSuspended && !isAwaitingQuarantine && outOfRoomNs == 0 && (cursor != null || isNeeded());
     }
@@ -247,7 +252,8 @@ public final class LogCompactor implements QueueEntryVisitor {
     /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported repeatedly. */
     private void awaitQuarantine() {
         if (damaged.isEmpty()) {
-            throw new JournalFailedException("segment is still referenced, but no live message was found in it: end=" + segmentEnd);
+            throw new JournalFailedException(
+                    "segment is still referenced, but no live message was found in it: end=" + segmentEnd);
         }
         isAwaitingQuarantine = true;
         if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {

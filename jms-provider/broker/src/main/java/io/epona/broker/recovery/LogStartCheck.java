@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.store.ExpectedLogStart;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;

@@ -82,8 +82,8 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
         List<String> problems = new ArrayList<>();
         for (MessageQueue queue : recovery.unknownQueues()) {
             if (queue.messageCount() > 0) {
-                problems.add("messages of an unknown queue cannot be consumed: number=" + queue.number()
-                        + " messages=" + queue.messageCount() + " remedy=\"epona journal export\"");
+                problems.add("messages of an unknown queue cannot be consumed: number=" + queue.number() + " messages="
+                        + queue.messageCount() + " remedy=\"epona journal export\"");
             }
         }
         problems.addAll(new BrokerAudit(state, log, List.of()).run(clients -> {}));
@@ -100,7 +100,11 @@ public record OfflineAudit(boolean isConclusive, List<String> problems) {
                 Users.none(),
                 CoreSettings.XaSettings.DEFAULT);
         return BrokerState.empty(
-                settings, new DestinationPolicies(settings.destinations()), new ChunkDeadlineHeap(), queue -> {}, () -> NOW_MS);
+                settings,
+                new DestinationPolicies(settings.destinations()),
+                new ChunkDeadlineHeap(),
+                queue -> {},
+                () -> NOW_MS);
     }
 
     /** Recovers from the whole log, ignoring the checkpoint. */

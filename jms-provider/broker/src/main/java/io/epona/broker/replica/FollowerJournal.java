@@ -1,7 +1,7 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.JournalSink;
 import io.epona.broker.store.ExpectedLogStart;
+import io.epona.broker.store.JournalSink;
 import io.epona.broker.store.UnsupportedFormatException;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.RecordView;
@@ -30,7 +30,12 @@ final class FollowerJournal {
     private final UncommittedTail tail;
 
     /** @param clock receives the leader's timestamps */
-    FollowerJournal(Path directory, SegmentJournal files, RecoveryHandler broker, ReplicationProgress progress, ClusterClock clock) {
+    FollowerJournal(
+            Path directory,
+            SegmentJournal files,
+            RecoveryHandler broker,
+            ReplicationProgress progress,
+            ClusterClock clock) {
         this.directory = directory;
         this.files = files;
         this.broker = broker;
@@ -86,9 +91,11 @@ final class FollowerJournal {
         if (!isContinued) {
             throw new ResyncException(
                     ResyncReason.DIVERGED,
-                    "journal has another history than the leader's: lastBatch=" + own.batchId() + " nextBatch=" + batchId);
+                    "journal has another history than the leader's: lastBatch=" + own.batchId() + " nextBatch="
+                            + batchId);
         }
-        return new JournalHead(batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
+        return new JournalHead(
+                batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
     }
 
     /**

@@ -11,7 +11,8 @@ import org.agrona.concurrent.SystemEpochClock;
 
 /** Applies batches to the journal of a stopped node, without a broker. Not thread-safe. */
 public final class OfflineReplica implements AutoCloseable {
-    private final ReplicationProgress progress = new ReplicationProgress(view -> {}, new BatchPositionIndex(Integer.MAX_VALUE));
+    private final ReplicationProgress progress =
+            new ReplicationProgress(view -> {}, new BatchPositionIndex(Integer.MAX_VALUE));
     private final SegmentJournal files;
     private final FollowerJournal standby;
 

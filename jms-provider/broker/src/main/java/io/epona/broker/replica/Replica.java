@@ -87,7 +87,8 @@ public final class Replica implements Agreement.Member, AutoCloseable {
     public Journal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
         admit(config.directory());
-        ReplicationProgress recovered = new ReplicationProgress(onRecovered, new BatchPositionIndex(config.segmentLength() / MARKS_PER_SEGMENT));
+        ReplicationProgress recovered = new ReplicationProgress(
+                onRecovered, new BatchPositionIndex(config.segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal opened = SegmentJournal.open(config, recovered, new FilesListener());
         Journal journal = null;
         try {
@@ -163,7 +164,8 @@ public final class Replica implements Agreement.Member, AutoCloseable {
         }
     }
 
-    private synchronized Journal follow(FollowerJournal newStandby, DurabilityListener listener) throws JournalOpenException {
+    private synchronized Journal follow(FollowerJournal newStandby, DurabilityListener listener)
+            throws JournalOpenException {
         progress = newStandby.progress();
         LOGGER.info("node follows: place={} logPosition={}", progress.batchId(), progress.logPosition());
         standby = newStandby;

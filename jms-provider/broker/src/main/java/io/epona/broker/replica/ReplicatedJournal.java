@@ -2,13 +2,13 @@ package io.epona.broker.replica;
 
 import io.epona.broker.store.JournalSink;
 import io.epona.journal.CheckpointWriter;
+import io.epona.journal.DiscardingCheckpointWriter;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
-import io.epona.journal.DiscardingCheckpointWriter;
 import io.epona.journal.RecordView;
 import io.epona.journal.SegmentJournal;
 import io.epona.journal.timing.DurationHistogram;
@@ -167,8 +167,8 @@ final class ReplicatedJournal implements Journal {
     void onCommitted(Place batchId, long newLogPosition) {
         ProposedBatch agreed = proposed.remove();
         if (batchId.term() != term || batchId.sequence() != agreed.sequence()) {
-            throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + batchId + " proposed="
-                    + agreed + " term=" + term);
+            throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + batchId
+                    + " proposed=" + agreed + " term=" + term);
         }
         logPosition = newLogPosition;
         recordedLogPosition = agreed.logPosition();

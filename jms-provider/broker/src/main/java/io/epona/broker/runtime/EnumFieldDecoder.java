@@ -20,8 +20,7 @@ public final class EnumFieldDecoder {
             value = field.get();
         } catch (IllegalArgumentException e) {
             throw (ProtocolViolationException)
-                    new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown enum value")
-                            .initCause(e);
+                    new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown enum value").initCause(e);
         }
         if (value == nullValue) {
             throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "missing enum value");

@@ -69,7 +69,8 @@ public final class CronScheduleRegistry implements JournaledState {
     private void remove(long number) {
         byName.values().removeIf(each -> each.number() == number);
         recordedAt.keySet().retainAll(byName.keySet());
-        recordedLength = byName.values().stream().mapToLong(CronScheduleRegistry::length).sum();
+        recordedLength =
+                byName.values().stream().mapToLong(CronScheduleRegistry::length).sum();
     }
 
     private static long length(CronSchedule schedule) {

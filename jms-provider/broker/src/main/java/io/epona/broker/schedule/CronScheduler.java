@@ -62,7 +62,8 @@ public final class CronScheduler {
             MessagePublisher publisher,
             EffectWriter effects) {}
 
-    public CronScheduler(BrokerEventLoop loop, ProducerThrottle throttle, EpochClock clock, CronSchedulerContext state) {
+    public CronScheduler(
+            BrokerEventLoop loop, ProducerThrottle throttle, EpochClock clock, CronSchedulerContext state) {
         this.loop = loop;
         this.throttle = throttle;
         this.clock = clock;
@@ -184,8 +185,8 @@ public final class CronScheduler {
             if (throttle.isDiskFull()) {
                 throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            SendTarget target =
-                    state.destinations().target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
+            SendTarget target = state.destinations()
+                    .target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
             DestinationSendGate intake = target.sendGate();
             if (intake != null && !intake.isOpen()) {
                 postpone(schedule, intake, intake.describe());
@@ -224,7 +225,8 @@ public final class CronScheduler {
         properties.put("JMS_Epona_DueTime", dueMs);
         properties.putAll(schedule.properties());
         String id = "ID:" + Long.toHexString(schedule.number()) + "-" + dueMs;
-        return new BrokerMessageEncoder.MessageContent(schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
+        return new BrokerMessageEncoder.MessageContent(
+                schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
     }
 
     private void send(CronSchedule schedule, SendTarget target, long dueMs, long nowMs) throws RejectedException {

@@ -33,11 +33,16 @@ final class ComparisonExpression implements SelectorExpression {
         if (operator != ComparisonOperator.EQUAL) {
             return List.of();
         }
-        return left instanceof FieldReference ? requiredEqualities(left, right, isUseful) : requiredEqualities(right, left, isUseful);
+        return left instanceof FieldReference
+                ? requiredEqualities(left, right, isUseful)
+                : requiredEqualities(right, left, isUseful);
     }
 
-    private static List<List<FieldEquality>> requiredEqualities(SelectorExpression field, SelectorExpression value, Predicate<String> isUseful) {
-        return field instanceof FieldReference named && value instanceof LiteralExpression literal && isUseful.test(named.name())
+    private static List<List<FieldEquality>> requiredEqualities(
+            SelectorExpression field, SelectorExpression value, Predicate<String> isUseful) {
+        return field instanceof FieldReference named
+                        && value instanceof LiteralExpression literal
+                        && isUseful.test(named.name())
                 ? List.of(List.of(literal.equalityOf(named)))
                 : List.of();
     }

@@ -42,7 +42,8 @@ public final class FieldFingerprints {
 
     /** Whether a field is the message id or correlation id, which are always fingerprinted. */
     public static boolean isId(String field) {
-        return field.equals(SelectorHeaderField.MESSAGE_ID.fieldName()) || field.equals(SelectorHeaderField.CORRELATION_ID.fieldName());
+        return field.equals(SelectorHeaderField.MESSAGE_ID.fieldName())
+                || field.equals(SelectorHeaderField.CORRELATION_ID.fieldName());
     }
 
     /** Adds a message's fingerprints to a list. */
@@ -61,7 +62,8 @@ public final class FieldFingerprints {
             return;
         }
         try {
-            properties.read(message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
+            properties.read(
+                    message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed, so no selector can read them.
             return;

@@ -21,7 +21,8 @@ public final class MessageGroupReader {
             return MessageGroupKey.NONE;
         }
         try {
-            properties.read(message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
+            properties.read(
+                    message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed. The message is delivered as if it had no group.
             return MessageGroupKey.NONE;

@@ -16,7 +16,8 @@ public final class PropertyReader {
     /** The value as text, null if there is none. */
     public String valueOf(EncodedMessage message) {
         try {
-            properties.read(message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
+            properties.read(
+                    message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed, so none can be read.
             return null;

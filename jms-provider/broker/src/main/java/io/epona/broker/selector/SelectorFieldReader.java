@@ -6,8 +6,10 @@ import org.agrona.DirectBuffer;
 
 /** Lazily decodes the header fields and properties that a selector refers to. The body is never read. */
 final class SelectorFieldReader {
-    private static final SelectorValue PERSISTENT = LiteralExpression.text("PERSISTENT").value();
-    private static final SelectorValue NON_PERSISTENT = LiteralExpression.text("NON_PERSISTENT").value();
+    private static final SelectorValue PERSISTENT =
+            LiteralExpression.text("PERSISTENT").value();
+    private static final SelectorValue NON_PERSISTENT =
+            LiteralExpression.text("NON_PERSISTENT").value();
 
     private final EncodedMessage message = new EncodedMessage();
     private final NamedPropertyDecoder properties;
@@ -63,7 +65,8 @@ final class SelectorFieldReader {
 
     private void readProperties() {
         if (!arePropertiesRead) {
-            properties.read(message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
+            properties.read(
+                    message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
             arePropertiesRead = true;
         }
     }

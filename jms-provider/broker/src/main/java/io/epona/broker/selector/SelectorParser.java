@@ -80,7 +80,8 @@ final class SelectorParser {
         return new SelectorSyntaxException(token.position(), "expected=" + what + " found=" + token.description());
     }
 
-    private static void require(SelectorExpression expression, SelectorStaticType type, SelectorToken first) throws SelectorSyntaxException {
+    private static void require(SelectorExpression expression, SelectorStaticType type, SelectorToken first)
+            throws SelectorSyntaxException {
         if (!expression.type().mayBe(type)) {
             throw new SelectorSyntaxException(
                     first.position(),
@@ -144,7 +145,8 @@ final class SelectorParser {
     private SelectorExpression comparison() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression left = sum();
-        ComparisonOperator operator = token.kind() == SelectorTokenKind.SYMBOL ? ComparisonOperator.of(token.text()) : null;
+        ComparisonOperator operator =
+                token.kind() == SelectorTokenKind.SYMBOL ? ComparisonOperator.of(token.text()) : null;
         if (operator != null) {
             advance();
             return compare(operator, left, first);
@@ -167,7 +169,8 @@ final class SelectorParser {
         return left;
     }
 
-    private static FieldReference requireField(SelectorExpression expression, SelectorToken first) throws SelectorSyntaxException {
+    private static FieldReference requireField(SelectorExpression expression, SelectorToken first)
+            throws SelectorSyntaxException {
         if (expression instanceof FieldReference field) {
             return field;
         }
@@ -188,7 +191,8 @@ final class SelectorParser {
         return new ComparisonExpression(operator, left, right);
     }
 
-    private SelectorExpression between(SelectorExpression value, SelectorToken first, boolean isNegated) throws SelectorSyntaxException {
+    private SelectorExpression between(SelectorExpression value, SelectorToken first, boolean isNegated)
+            throws SelectorSyntaxException {
         require(value, SelectorStaticType.NUMBER, first);
         SelectorToken lowFirst = token;
         SelectorExpression low = sum();
@@ -284,7 +288,8 @@ final class SelectorParser {
     }
 
     private ArithmeticOperator arithmeticOperator(boolean isAdditive) {
-        ArithmeticOperator operator = token.kind() == SelectorTokenKind.SYMBOL ? ArithmeticOperator.of(token.text()) : null;
+        ArithmeticOperator operator =
+                token.kind() == SelectorTokenKind.SYMBOL ? ArithmeticOperator.of(token.text()) : null;
         return operator != null && operator.isAdditive() == isAdditive ? operator : null;
     }
 
@@ -341,6 +346,8 @@ final class SelectorParser {
                     identifier.position(), "header field is not allowed in a selector: name=" + name);
         }
         return properties.computeIfAbsent(
-                name, key -> new FieldReference(name, SelectorHeaderField.count() + properties.size(), SelectorStaticType.ANY));
+                name,
+                key -> new FieldReference(
+                        name, SelectorHeaderField.count() + properties.size(), SelectorStaticType.ANY));
     }
 }

@@ -5,7 +5,8 @@ import io.epona.broker.transaction.DeliveryIdRange;
 import java.util.List;
 
 /** A commit that waits until the transaction's destinations accept messages. */
-record BlockedCommit(LocalTransactionCommitter committer, long sequence, long sendCount, List<DeliveryIdRange> ranges) implements BlockedSendQueue.BlockedOperation {
+record BlockedCommit(LocalTransactionCommitter committer, long sequence, long sendCount, List<DeliveryIdRange> ranges)
+        implements BlockedSendQueue.BlockedOperation {
     @Override
     public DestinationSendGate attempt() {
         return committer.tryCommit(sequence, sendCount, ranges);

@@ -10,7 +10,11 @@ import io.epona.buffer.NioBuffer;
 record BlockedSend(SendPipeline pipeline, InMemoryMessageStore memory, long sequence, boolean isTransacted, long slot)
         implements BlockedSendQueue.BlockedOperation {
     static BlockedSend of(
-            SendPipeline pipeline, InMemoryMessageStore memory, long sequence, boolean isTransacted, StoredMessage message) {
+            SendPipeline pipeline,
+            InMemoryMessageStore memory,
+            long sequence,
+            boolean isTransacted,
+            StoredMessage message) {
         long slot = memory.store(message);
         return new BlockedSend(pipeline, memory, sequence, isTransacted, slot);
     }

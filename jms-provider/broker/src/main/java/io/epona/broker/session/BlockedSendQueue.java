@@ -72,7 +72,8 @@ final class BlockedSendQueue {
     }
 
     private long waitedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - operations.element().sinceNs());
+        return TimeUnit.NANOSECONDS.toMillis(
+                loop.nanoTime() - operations.element().sinceNs());
     }
 
     /** Called when the destination accepts messages again. Other producers may have refilled it meanwhile. */

@@ -43,14 +43,21 @@ public final class BrokerConnection {
     private ClientEndpoint endpoint = ClientEndpoint.NONE;
 
     /** @param number higher than that of every earlier connection */
-    BrokerConnection(SessionDependencies service, ConnectionTotals totals, int number, User user, ConnectionId id, String clientId) {
+    BrokerConnection(
+            SessionDependencies service,
+            ConnectionTotals totals,
+            int number,
+            User user,
+            ConnectionId id,
+            String clientId) {
         this.service = service;
         this.destinations = service.state().destinations();
         this.frames = service.frames();
         this.number = number;
         this.sinceMs = service.nowMs();
         this.totals = totals;
-        this.permissions = new ConnectionAuthorizer(service.access(), service.throttle().heap(), user, this::address);
+        this.permissions =
+                new ConnectionAuthorizer(service.access(), service.throttle().heap(), user, this::address);
         this.sender = new SenderIdentity(id, clientId);
         this.attachments = new QueueAttachments(id, service.state().effects());
         this.consumers = new BrokerConsumerRegistry(service, this, totals, attachments);
@@ -219,7 +226,8 @@ public final class BrokerConnection {
             sessions.put(number, session);
             totals.addSessions(1);
         } else if (session.producerId() != producerId || session.generation() == generation) {
-            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
         }
         session.open(request, generation, sendTimeoutMs);
     }
@@ -265,7 +273,8 @@ public final class BrokerConnection {
         socket.detach();
         attachments.onConnectionClosing(isOrderly);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            releaseSession(session, isOrderly ? RedeliveryHandler.RequeueReason.UNSEEN : RedeliveryHandler.RequeueReason.LOST);
+            releaseSession(
+                    session, isOrderly ? RedeliveryHandler.RequeueReason.UNSEEN : RedeliveryHandler.RequeueReason.LOST);
             if (isOrderly) {
                 session.forgetProducer();
             }

@@ -57,7 +57,12 @@ public final class BrokerConsumer implements DeliveryTarget {
 
     private long sampledNs;
 
-    BrokerConsumer(BrokerSession session, BrokerConnection connection, int number, ConsumerSource source, SessionDependencies service) {
+    BrokerConsumer(
+            BrokerSession session,
+            BrokerConnection connection,
+            int number,
+            ConsumerSource source,
+            SessionDependencies service) {
         this.session = session;
         this.connection = connection;
         this.number = number;
@@ -235,7 +240,8 @@ public final class BrokerConsumer implements DeliveryTarget {
         } else if (hasReservationEnded && !consumer.queue().awaitedHolders().isEmpty()) {
             // One of the connections awaited after a restart may have received the message meanwhile.
             return false;
-        } else if (hasReservationEnded && (consumer.isStandby() || HeldMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
+        } else if (hasReservationEnded
+                && (consumer.isStandby() || HeldMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
             // Another consumer has taken over the exclusive queue or the message's group.
             return false;
         }
@@ -373,11 +379,13 @@ public final class BrokerConsumer implements DeliveryTarget {
             sampledNs = System.nanoTime();
         }
         if (traceEvent == null) {
-            traceEvent = new DeliveryTrace.DeliveryTraceEvent(queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
+            traceEvent =
+                    new DeliveryTrace.DeliveryTraceEvent(queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
         }
         traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(index), traceEvent, traceSlot);
         boolean isAgain = subscription != null && subscription.isHistorical(chunk.number(index));
-        QueuedMessageReader message = isAgain ? deliveries.readHistoryForDelivery(chunk, index) : deliveries.readForDelivery(chunk, index);
+        QueuedMessageReader message =
+                isAgain ? deliveries.readHistoryForDelivery(chunk, index) : deliveries.readForDelivery(chunk, index);
         BrokerFrameEncoder.DeliveryFields fields = new BrokerFrameEncoder.DeliveryFields(
                 number,
                 deliveryId,

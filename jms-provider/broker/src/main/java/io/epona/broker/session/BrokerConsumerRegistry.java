@@ -21,7 +21,11 @@ public final class BrokerConsumerRegistry {
     /** The number of open consumers of each durable queue. */
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
-    BrokerConsumerRegistry(SessionDependencies service, BrokerConnection connection, ConnectionTotals totals, QueueAttachments attachments) {
+    BrokerConsumerRegistry(
+            SessionDependencies service,
+            BrokerConnection connection,
+            ConnectionTotals totals,
+            QueueAttachments attachments) {
         this.service = service;
         this.connection = connection;
         this.totals = totals;
@@ -71,7 +75,8 @@ public final class BrokerConsumerRegistry {
         BrokerSession session = connection.findSession(sessionNumber);
         BrokerConsumer known = consumers.get(number);
         if (known != null && (!known.isLoaded() || known.session() != session || known.queue() != source.queue())) {
-            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + number);
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + number);
         } else if (session == null || known == null && consumers.size() >= CoreSettings.MAX_PER_CONNECTION) {
             return null;
         } else if (known != null) {
@@ -108,7 +113,8 @@ public final class BrokerConsumerRegistry {
         // A closed consumer holds only messages that reached the application, unless they were loaded: 1. The client
         // requests a load. 2. Its socket is lost before the response arrives. 3. The client does not know that the
         // loaded consumer exists, so it does not reopen it, and has delivered none of its messages.
-        boolean isSeen = consumer.isClosed() && !consumer.isLoaded() && reason == RedeliveryHandler.RequeueReason.UNSEEN;
+        boolean isSeen =
+                consumer.isClosed() && !consumer.isLoaded() && reason == RedeliveryHandler.RequeueReason.UNSEEN;
         close(consumer, Long.MAX_VALUE);
         consumer.requeue(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? RedeliveryHandler.RequeueReason.DELIVERED : reason);
         removeIfSettled(consumer);

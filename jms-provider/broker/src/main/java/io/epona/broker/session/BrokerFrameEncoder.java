@@ -133,7 +133,12 @@ public final class BrokerFrameEncoder {
     }
 
     void sessionOpened(
-            ClientSocket peer, long request, long session, long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {
+            ClientSocket peer,
+            long request,
+            long session,
+            long lastSequence,
+            long creditBytes,
+            Map<Long, ErrorCode> rejected) {
         int groupLength = SessionOpenedEncoder.RejectedEncoder.HEADER_SIZE
                 + rejected.size() * SessionOpenedEncoder.RejectedEncoder.sbeBlockLength();
         MutableDirectBuffer buffer = peer.begin(HEADER + SessionOpenedEncoder.BLOCK_LENGTH + groupLength);

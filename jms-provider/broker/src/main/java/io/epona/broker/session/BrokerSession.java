@@ -57,7 +57,8 @@ public final class BrokerSession implements XaBranchParticipant {
         this.confirmer =
                 new SessionConfirmer(service, connection.socket(), connection.totals(), number, producerId, credit);
         this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
-        SessionProducer producer = new SessionProducer(number, producerId, sender, transaction, credit, blocked, confirmer);
+        SessionProducer producer =
+                new SessionProducer(number, producerId, sender, transaction, credit, blocked, confirmer);
         SendAdmission admission = new SendAdmission(service.throttle(), acknowledger::hasUnacknowledged);
         this.sendPipeline = new SendPipeline(service, producer, connection.permissions(), admission);
         this.committer = new LocalTransactionCommitter(service, producer, acknowledger);

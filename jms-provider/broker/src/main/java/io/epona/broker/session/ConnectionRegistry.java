@@ -81,7 +81,8 @@ public final class ConnectionRegistry implements JournaledState {
      * @param user null for an anonymous client
      * @param name the name that the client gave the connection
      */
-    public AdmittedConnection admit(ClientSocket peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
+    public AdmittedConnection admit(
+            ClientSocket peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
             throws RejectedException {
         BrokerConnection known = byId.get(id);
         if (known != null && known.user() != user) {

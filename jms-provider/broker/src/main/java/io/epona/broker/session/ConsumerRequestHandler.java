@@ -195,7 +195,9 @@ public final class ConsumerRequestHandler {
 
     private void sendOpened(ClientSocket peer, BrokerConsumer consumer, LongArrayList rejected) {
         ResumedDeliveryClaims holding = consumer.claims();
-        responses.frames().consumerOpened(peer, holding.request(), consumer.number(), holding.hasReservationEnded(), rejected);
+        responses
+                .frames()
+                .consumerOpened(peer, holding.request(), consumer.number(), holding.hasReservationEnded(), rejected);
     }
 
     /**
@@ -256,13 +258,16 @@ public final class ConsumerRequestHandler {
         ConsumerKind kind = request.kind();
         state.destinations().temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
         if (!request.destination().isEmpty()) {
-            PermissionScope scope = kind.isTopic() ? PermissionScope.topic(request.destination()) : PermissionScope.queue(request.destination());
+            PermissionScope scope = kind.isTopic()
+                    ? PermissionScope.topic(request.destination())
+                    : PermissionScope.queue(request.destination());
             connection.permissions().require(Permission.RECEIVE, scope);
         }
         return selector;
     }
 
-    private BrokerConsumer.ConsumerSource source(BrokerConnection connection, OpenRequest request) throws RejectedException {
+    private BrokerConsumer.ConsumerSource source(BrokerConnection connection, OpenRequest request)
+            throws RejectedException {
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         ConsumerKind kind = request.kind();
         if (!kind.isTopic()) {
@@ -295,8 +300,8 @@ public final class ConsumerRequestHandler {
         if (request.kind().from() != Beginning.NOW) {
             throw new RejectedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "queue consumers cannot have a start position: queue="
-                            + request.destination() + " remedy=\"epona messages replay\"");
+                    "queue consumers cannot have a start position: queue=" + request.destination()
+                            + " remedy=\"epona messages replay\"");
         }
     }
 
@@ -336,7 +341,8 @@ public final class ConsumerRequestHandler {
                 .permissions()
                 .checkRoomFor(HeapSizes.ofDestination(key.name()) + HeapSizes.ofSelector(request.selector()));
         Topic topic = topic(connection, request.destination());
-        HistoryReader history = catchUp.openHistory(topic, selector, request.kind().from());
+        HistoryReader history =
+                catchUp.openHistory(topic, selector, request.kind().from());
         if (known != null) {
             delete(known);
         }
@@ -371,7 +377,9 @@ public final class ConsumerRequestHandler {
             throws RejectedException {
         connection
                 .permissions()
-                .require(Permission.RECEIVE, PermissionScope.topic(subscription.terms().topic().name()));
+                .require(
+                        Permission.RECEIVE,
+                        PermissionScope.topic(subscription.terms().topic().name()));
     }
 
     /** An in-flight message could not be settled once its subscription is deleted. */

@@ -34,7 +34,8 @@ public final class LocalTransactionCommitter {
     private final EffectWriter effects;
     private final ProducerThrottle throttle;
 
-    LocalTransactionCommitter(SessionDependencies service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
+    LocalTransactionCommitter(
+            SessionDependencies service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
         this.producerId = producer.id();
         this.sender = producer.sender();
         this.transaction = producer.transaction();
@@ -72,10 +73,14 @@ public final class LocalTransactionCommitter {
             String gone = transaction.deletedTarget().describe();
             confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
         } else if (!throttle.hasRoomFor(transaction.memoryLength())) {
-            confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
+            confirmer.reject(
+                    sequence,
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "no room for the transaction: " + throttle.describeSpace());
         } else {
             DestinationSendGate obstacle = transaction.isRestricted()
-                    ? DestinationSendGate.firstClosed(transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
+                    ? DestinationSendGate.firstClosed(
+                            transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
                     : null;
             if (obstacle != null && !obstacle.isRejecting()) {
                 return obstacle;

@@ -32,7 +32,8 @@ final class NonDurableSubscription implements TopicBackpressure.Subscriber {
     private long takenBefore;
 
     /** @param onEnd runs after the subscription has been removed from its topic */
-    NonDurableSubscription(SubscriptionDefinition terms, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
+    NonDurableSubscription(
+            SubscriptionDefinition terms, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
         this.terms = terms;
         this.queue = queue;
         this.deliveries = deliveries;
@@ -97,7 +98,9 @@ final class NonDurableSubscription implements TopicBackpressure.Subscriber {
         if (queue.consumerCount() == 0) {
             terms.topic().remove(queue);
             for (QueueConsumer member : members) {
-                deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+                deliveries
+                        .redelivery()
+                        .requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
             }
             members.clear();
             isEnded = true;

@@ -30,7 +30,11 @@ final class NonDurableSubscriptionRegistry {
     private final TopicBackpressure pace;
     private final Map<SubscriptionKey, NonDurableSubscription> shared = new HashMap<>();
 
-    NonDurableSubscriptionRegistry(DestinationRegistry destinations, DeliveryScheduler deliveries, CatchUpCoordinator latecomers, TopicBackpressure pace) {
+    NonDurableSubscriptionRegistry(
+            DestinationRegistry destinations,
+            DeliveryScheduler deliveries,
+            CatchUpCoordinator latecomers,
+            TopicBackpressure pace) {
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.latecomers = latecomers;
@@ -44,8 +48,8 @@ final class NonDurableSubscriptionRegistry {
      */
     NonDurableSubscription open(
             BrokerConnection connection, Topic topic, MessageSelector selector, boolean isNoLocal, HistoryReader past) {
-        SubscriptionFilter admission =
-                new SubscriptionFilter(selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
+        SubscriptionFilter admission = new SubscriptionFilter(
+                selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
         SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, false, isNoLocal);
         return add(QueueName.ofTopic(topic.name()), terms, admission, past, () -> {});
     }
@@ -55,7 +59,8 @@ final class NonDurableSubscriptionRegistry {
      *
      * @param from the start position if it is created, see {@link io.epona.protocol.text.Beginning#position}
      */
-    NonDurableSubscription share(SubscriptionKey key, Topic topic, MessageSelector selector, long from) throws RejectedException {
+    NonDurableSubscription share(SubscriptionKey key, Topic topic, MessageSelector selector, long from)
+            throws RejectedException {
         NonDurableSubscription known = shared.get(key);
         if (known == null) {
             // Dead letters carry the name, and must still fit a frame.
@@ -78,7 +83,11 @@ final class NonDurableSubscriptionRegistry {
     }
 
     private NonDurableSubscription add(
-            QueueName name, SubscriptionDefinition terms, SubscriptionFilter admission, HistoryReader past, Runnable onEnd) {
+            QueueName name,
+            SubscriptionDefinition terms,
+            SubscriptionFilter admission,
+            HistoryReader past,
+            Runnable onEnd) {
         MessageQueue queue = destinations.newVolatileQueue(name);
         terms.topic().add(queue, admission);
         NonDurableSubscription subscription = new NonDurableSubscription(terms, queue, deliveries, () -> {

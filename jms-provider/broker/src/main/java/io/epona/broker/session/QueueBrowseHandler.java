@@ -38,7 +38,8 @@ public final class QueueBrowseHandler {
     private final ScanBudget budget = new ScanBudget();
     private boolean isScheduled;
 
-    public QueueBrowseHandler(BrokerState state, DeliveryScheduler deliveries, BrokerEventLoop loop, ResponseSender responses) {
+    public QueueBrowseHandler(
+            BrokerState state, DeliveryScheduler deliveries, BrokerEventLoop loop, ResponseSender responses) {
         this.state = state;
         this.deliveries = deliveries;
         this.loop = loop;
@@ -107,7 +108,8 @@ public final class QueueBrowseHandler {
         schedule(RETRY_MS);
     }
 
-    private void respond(ClientSocket peer, BrowseRequest request, long last, QueueIterator walk, MessageSelector selector) {
+    private void respond(
+            ClientSocket peer, BrowseRequest request, long last, QueueIterator walk, MessageSelector selector) {
         long bytes = 0;
         int count = 0;
         QueueEntryFilter filter = deliveries.filter(selector);

@@ -67,7 +67,8 @@ final class ResumedDeliveryClaims {
     boolean claim(long deliveryId, long messageNumber) {
         if (remaining == 0) {
             throw new ProtocolViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "more deliveries claimed than announced: consumer=" + consumer.number());
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "more deliveries claimed than announced: consumer=" + consumer.number());
         } else if (deliveryId <= lastClaimedId) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
@@ -76,8 +77,8 @@ final class ResumedDeliveryClaims {
         if (deliveryId >= nextId) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
-                    "claimed delivery has not been made yet: consumer=" + consumer.number() + " deliveryId=" + deliveryId
-                            + " nextDeliveryId=" + nextId);
+                    "claimed delivery has not been made yet: consumer=" + consumer.number() + " deliveryId="
+                            + deliveryId + " nextDeliveryId=" + nextId);
         }
         consumer.requeueUndelivered(lastClaimedId + 1, deliveryId - 1);
         lastClaimedId = deliveryId;

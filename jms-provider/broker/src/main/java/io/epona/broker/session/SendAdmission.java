@@ -61,6 +61,7 @@ final class SendAdmission {
 
     /** Whether the next send might be rejected, because the heap or the destination (may be null) is nearly full. */
     boolean isNearLimit(SendTarget target) {
-        return target != null && target.sendGate() != null && target.sendGate().needsSynchronousSends() || heap.isNear();
+        return target != null && target.sendGate() != null && target.sendGate().needsSynchronousSends()
+                || heap.isNear();
     }
 }

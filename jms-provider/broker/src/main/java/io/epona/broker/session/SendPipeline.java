@@ -45,7 +45,11 @@ public final class SendPipeline {
     /** The destination of the previous send, already authorized; null if there is none. */
     private SendTarget lastTarget;
 
-    SendPipeline(SessionDependencies service, SessionProducer producer, ConnectionAuthorizer permissions, SendAdmission admission) {
+    SendPipeline(
+            SessionDependencies service,
+            SessionProducer producer,
+            ConnectionAuthorizer permissions,
+            SendAdmission admission) {
         this.sessionNumber = producer.sessionNumber();
         this.producerId = producer.id();
         this.sender = producer.sender();
@@ -124,8 +128,8 @@ public final class SendPipeline {
             confirmer.recordDeferredRejections();
             try (DurabilityScope terms = effects.require(publisher.levelOf(message))) {
                 long before = effects.lastPosition();
-                boolean isStored = publisher.publish(
-                        target, message, sender, new ProducerSequence(producerId, sequence), true);
+                boolean isStored =
+                        publisher.publish(target, message, sender, new ProducerSequence(producerId, sequence), true);
                 confirmer.advance(sequence, before);
 
                 // 4. Confirm, once the append is as durable as the message requires.

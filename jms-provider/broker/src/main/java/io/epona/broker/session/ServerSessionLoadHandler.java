@@ -17,11 +17,17 @@ public final class ServerSessionLoadHandler {
 
     /** Moves the deliveries from the source consumer to the consumer with the given number in the given session. */
     public void load(
-            BrokerConnection connection, long request, int session, int number, int sourceNumber, LongArrayList deliveryIds) {
+            BrokerConnection connection,
+            long request,
+            int session,
+            int number,
+            int sourceNumber,
+            LongArrayList deliveryIds) {
         BrokerConsumer source = connection.consumers().find(sourceNumber);
         BrokerConsumer loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);
         if (loaded == null) {
-            String what = "cannot load deliveries, session or consumer is not available: session=" + session + " consumer=" + number;
+            String what = "cannot load deliveries, session or consumer is not available: session=" + session
+                    + " consumer=" + number;
             answers.reject(connection, request, ErrorCode.CLOSED, what);
             return;
         }

@@ -5,8 +5,8 @@ import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.DurabilityScope;
 import io.epona.broker.store.EffectWriter;
-import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.XaBranchWork;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
@@ -123,7 +123,10 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
-            consumer.requeue(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? RedeliveryHandler.RequeueReason.DELIVERED : RedeliveryHandler.RequeueReason.UNSEEN);
+            consumer.requeue(
+                    Long.MIN_VALUE,
+                    Long.MAX_VALUE,
+                    isSeen ? RedeliveryHandler.RequeueReason.DELIVERED : RedeliveryHandler.RequeueReason.UNSEEN);
             consumer.clearCredit();
             connectionConsumers.removeIfSettled(consumer);
         }

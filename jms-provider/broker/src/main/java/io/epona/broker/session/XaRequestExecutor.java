@@ -40,18 +40,27 @@ public final class XaRequestExecutor {
     private final ResponseSender responses;
     private final XaResponseEncoder frames = new XaResponseEncoder();
 
-    public XaRequestExecutor(XaBranchAssociations branches, XaBranchCompleter completion, BrokerEventLoop loop, ResponseSender responses) {
+    public XaRequestExecutor(
+            XaBranchAssociations branches,
+            XaBranchCompleter completion,
+            BrokerEventLoop loop,
+            ResponseSender responses) {
         this.branches = branches;
         this.completion = completion;
         this.loop = loop;
         this.responses = responses;
     }
 
-    public void start(BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaStartRequest start) {
+    public void start(
+            BrokerConnection connection,
+            BrokerSession session,
+            long request,
+            XaBranchAssociations.XaStartRequest start) {
         respond(connection, session, request, branches.start(session, start));
     }
 
-    public void end(BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaEndRequest end) {
+    public void end(
+            BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaEndRequest end) {
         respond(connection, session, request, branches.end(session, end));
     }
 
@@ -64,7 +73,12 @@ public final class XaRequestExecutor {
 
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
     public void complete(
-            BrokerConnection connection, BrokerSession session, long request, BranchVerb verb, BranchXid xid, long parts) {
+            BrokerConnection connection,
+            BrokerSession session,
+            long request,
+            BranchVerb verb,
+            BranchXid xid,
+            long parts) {
         complete(connection, session, new Completion(request, verb, xid, parts, loop.nanoTime()));
     }
 
@@ -109,10 +123,12 @@ public final class XaRequestExecutor {
      * Preparing a checked transaction makes the broker create the group's queue and write to it, and completing one
      * answers the check in that queue. Both therefore require a permission on that queue.
      */
-    private void requireGroupMember(ConnectionAuthorizer permissions, BranchVerb verb, BranchXid xid) throws RejectedException {
+    private void requireGroupMember(ConnectionAuthorizer permissions, BranchVerb verb, BranchXid xid)
+            throws RejectedException {
         XaBranch branch = branches.store().find(xid);
         if (verb == BranchVerb.PREPARE || branch != null && branch.is(XaBranch.XaBranchState.PREPARED)) {
-            PermissionScope queue = PermissionScope.queue(TransactionCheckProtocol.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
+            PermissionScope queue = PermissionScope.queue(
+                    TransactionCheckProtocol.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
             if (!permissions.has(Permission.SEND, queue)) {
                 permissions.require(Permission.RECEIVE, queue);
             }
@@ -130,8 +146,8 @@ public final class XaRequestExecutor {
                 connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
             List<XaResponseEncoder.BranchListingRow> listed = listed(isAll);
-            session.afterDurable(peer ->
-                    responses.readOnly(connection, request, () -> frames.list(peer, request, session.number(), listed)));
+            session.afterDurable(peer -> responses.readOnly(
+                    connection, request, () -> frames.list(peer, request, session.number(), listed)));
         });
     }
 

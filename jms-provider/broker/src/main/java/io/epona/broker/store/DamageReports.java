@@ -1,7 +1,7 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

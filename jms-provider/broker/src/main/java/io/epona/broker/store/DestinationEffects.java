@@ -83,7 +83,9 @@ final class DestinationEffects {
     void propertiesSet(int destination, Map<String, String> values) {
         PropertiesSetEncoder.PropertiesEncoder group = new PropertiesSetEncoder()
                 .wrapAndApplyHeader(
-                        sink.claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)), sink.claimOffset(), header)
+                        sink.claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)),
+                        sink.claimOffset(),
+                        header)
                 .destination(destination)
                 .propertiesCount(values.size());
         values.forEach((key, value) -> group.next().key(key).value(value));

@@ -1,7 +1,7 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentReferences;
 

@@ -1,9 +1,9 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageGroupKey;
-import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;

@@ -29,9 +29,7 @@ final class QueueEffects {
                 + MessagesRemovedEncoder.NumbersEncoder.HEADER_SIZE
                 + count * MessagesRemovedEncoder.NumbersEncoder.sbeBlockLength();
         MutableDirectBuffer buffer = sink.claim(MessagesRemovedEncoder.TEMPLATE_ID, length);
-        messagesRemoved
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .queue(queue);
+        messagesRemoved.wrapAndApplyHeader(buffer, sink.claimOffset(), header).queue(queue);
         MessagesRemovedEncoder.NumbersEncoder group = messagesRemoved.numbersCount(count);
         for (int i = start; i < start + count; i++) {
             group.next().number(numbers.getLong(i));

@@ -1,8 +1,8 @@
 package io.epona.broker.store;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueAudit;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentReferences;
 import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;

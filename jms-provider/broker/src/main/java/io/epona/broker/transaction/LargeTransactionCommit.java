@@ -124,11 +124,14 @@ final class LargeTransactionCommit {
             exclude(route.queues(), queues, number);
         }
         space.stores().references().release(chunk, index);
-        boolean isSpilled = QueueEntryAttributes.isSpilled(chunk.traits(index)) || !MessagePublisher.hasDurableQueue(queues);
+        boolean isSpilled =
+                QueueEntryAttributes.isSpilled(chunk.traits(index)) || !MessagePublisher.hasDurableQueue(queues);
         int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
         long group = MessageGroupKey.asSent(chunk.group(index));
         for (int i = 0; i < queues.size(); i++) {
-            space.stores().references().retain(chunk.position(index), QueueEntryAttributes.share(chunk.length(index), traits));
+            space.stores()
+                    .references()
+                    .retain(chunk.position(index), QueueEntryAttributes.share(chunk.length(index), traits));
             queues.get(i)
                     .add(
                             number,

@@ -1,7 +1,7 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +11,8 @@ import java.util.PriorityQueue;
 public final class LargeTransactionIterator {
     private static final long END = Long.MAX_VALUE;
 
-    private final PriorityQueue<PriorityCursor> others = new PriorityQueue<>(Comparator.comparingLong(PriorityCursor::place));
+    private final PriorityQueue<PriorityCursor> others =
+            new PriorityQueue<>(Comparator.comparingLong(PriorityCursor::place));
     private PriorityCursor strand;
 
     public LargeTransactionIterator(List<DestinationSends> parts) {

@@ -81,7 +81,13 @@ public final class LargeTransactionStore implements JournaledState {
         references.retain(position, QueueEntryAttributes.share(message.length(), traits));
         MessageQueue messages = transaction.part(target).messages();
         messages.add(
-                ordinal, position, message.length(), encoded.priority(), encoded.expirationMs(), encoded.dueMs(), traits);
+                ordinal,
+                position,
+                message.length(),
+                encoded.priority(),
+                encoded.expirationMs(),
+                encoded.dueMs(),
+                traits);
         if (group != MessageGroupKey.NONE) {
             messages.setLastGroup(encoded.priority(), group);
         }
@@ -184,7 +190,10 @@ public final class LargeTransactionStore implements JournaledState {
 
     /** Adds a checkpoint record for each chunk that the part currently has. */
     private void addStatements(
-            LargeTransaction transaction, DestinationSends part, int priority, List<Consumer<EffectWriter>> statements) {
+            LargeTransaction transaction,
+            DestinationSends part,
+            int priority,
+            List<Consumer<EffectWriter>> statements) {
         QueueEntryChunk run = part.messages().chunkAfter(priority, 0);
         while (run != null) {
             QueueEntryChunk stated = run;

@@ -64,11 +64,20 @@ public final class TransactionCheckSender {
     private boolean isSweepScheduled;
 
     /** The broker state that sending check requests needs. */
-    public record CheckSenderContext(DestinationRegistry destinations, MessagePublisher publisher, ProducerSequences producers, EffectWriter effects) {}
+    public record CheckSenderContext(
+            DestinationRegistry destinations,
+            MessagePublisher publisher,
+            ProducerSequences producers,
+            EffectWriter effects) {}
 
     private record PendingCheck(long ms, XaBranch branch) {}
 
-    public TransactionCheckSender(BrokerEventLoop loop, ProducerThrottle throttle, EpochClock clock, XaBranchStore store, CheckSenderContext state) {
+    public TransactionCheckSender(
+            BrokerEventLoop loop,
+            ProducerThrottle throttle,
+            EpochClock clock,
+            XaBranchStore store,
+            CheckSenderContext state) {
         this.loop = loop;
         this.throttle = throttle;
         this.clock = clock;
@@ -133,7 +142,9 @@ public final class TransactionCheckSender {
     private void add(XaBranch branch) {
         int formatId = branch.xid().getFormatId();
         if (TransactionCheckProtocol.isChecked(formatId)) {
-            add(branch.preparedMs() + TimeUnit.SECONDS.toMillis(TransactionCheckProtocol.afterSeconds(formatId)), branch);
+            add(
+                    branch.preparedMs() + TimeUnit.SECONDS.toMillis(TransactionCheckProtocol.afterSeconds(formatId)),
+                    branch);
         }
     }
 
@@ -182,7 +193,8 @@ public final class TransactionCheckSender {
             }
             ProducerSequence origin = new ProducerSequence(branch.number(), REQUESTED);
             state.publisher().publish(target, message.encode(checkRequest(branch), nowMs), null, origin, true);
-            state.producers().advance(branch.number(), REQUESTED, state.effects().lastPosition());
+            state.producers()
+                    .advance(branch.number(), REQUESTED, state.effects().lastPosition());
             // The record of the request may expire: a duplicate request is harmless.
             state.producers().abandon(branch.number(), nowMs);
         } catch (RejectedException e) {

@@ -92,7 +92,9 @@ public final class TransactionSendBuffer {
                     ErrorCode.TRANSACTION_TOO_LARGE,
                     "transaction too large: length=" + length + " limit=" + space.memoryLimit());
         } else if (memory.isExhausted()) {
-            fail(ErrorCode.RESOURCES_EXHAUSTED, "memory for open transactions is exhausted: transactionLength=" + length);
+            fail(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "memory for open transactions is exhausted: transactionLength=" + length);
         }
     }
 

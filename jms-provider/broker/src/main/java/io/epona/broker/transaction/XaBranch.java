@@ -79,7 +79,8 @@ public final class XaBranch {
 
     private void transitionTo(XaBranchState next) {
         if (!state.permits(next)) {
-            throw new IllegalStateException("illegal XA branch transition: xid=" + xid + " from=" + state + " to=" + next);
+            throw new IllegalStateException(
+                    "illegal XA branch transition: xid=" + xid + " from=" + state + " to=" + next);
         }
         state = next;
         stopTimer();

@@ -34,7 +34,11 @@ public final class XaBranchAssociations {
     private final RedeliveryHandler returns;
 
     public XaBranchAssociations(
-            CoreSettings settings, TransactionResources space, XaBranchStore store, BrokerEventLoop loop, RedeliveryHandler returns) {
+            CoreSettings settings,
+            TransactionResources space,
+            XaBranchStore store,
+            BrokerEventLoop loop,
+            RedeliveryHandler returns) {
         this.settings = settings;
         this.space = space;
         this.store = store;
@@ -60,7 +64,12 @@ public final class XaBranchAssociations {
      * @param ranges the consumed deliveries
      */
     public record XaEndRequest(
-            BranchXid xid, int part, BranchEnd kind, boolean isRollbackOnly, long sendCount, Iterable<DeliveryIdRange> ranges) {}
+            BranchXid xid,
+            int part,
+            BranchEnd kind,
+            boolean isRollbackOnly,
+            long sendCount,
+            Iterable<DeliveryIdRange> ranges) {}
 
     public XaBranchStore store() {
         return store;
@@ -79,7 +88,9 @@ public final class XaBranchAssociations {
             case BEGIN -> begin(session, start, branch);
             case JOIN, RESUME -> join(session, start, branch);
             case REPLAY -> replay(session, start, branch);
-            default -> throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA start kind: kind=" + start.kind());
+            default ->
+                throw new ProtocolViolationException(
+                        ErrorCode.MALFORMED_FRAME, "unknown XA start kind: kind=" + start.kind());
         };
     }
 
@@ -130,7 +141,8 @@ public final class XaBranchAssociations {
     private XaBranch create(XaBranchParticipant session, XaStartRequest start) {
         long timeoutMs = start.timeoutMs() == 0 ? settings.transactions().timeoutMs() : start.timeoutMs();
         SenderIdentity sender = session.sender();
-        BranchEffects.BranchOrigin origin = new BranchEffects.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
+        BranchEffects.BranchOrigin origin =
+                new BranchEffects.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
         XaBranch branch = new XaBranch(start.xid(), origin, timeoutMs, store.newWork());
         branch.startTimer(loop.schedule(timeoutMs, () -> onTimeout(branch)));
         store.add(branch);
@@ -234,7 +246,10 @@ public final class XaBranchAssociations {
             String gone = sends.deletedTarget().describe();
             return reject(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
         } else if (end.isRollbackOnly()) {
-            return reject(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "a consumed message was redelivered to another consumer");
+            return reject(
+                    branch,
+                    ErrorCode.TRANSACTION_ROLLED_BACK,
+                    "a consumed message was redelivered to another consumer");
         }
         long length = branch.work().memoryLength() + sends.memoryLength();
         if (sends.isInMemory()
@@ -270,7 +285,10 @@ public final class XaBranchAssociations {
         XaAssociation association = session.association();
         leave(session);
         XaBranch branch = association == null ? null : association.branch();
-        if (branch != null && branch.is(XaBranch.XaBranchState.ACTIVE) && branch.partCount() == 0 && !branch.hasAssociatedSession()) {
+        if (branch != null
+                && branch.is(XaBranch.XaBranchState.ACTIVE)
+                && branch.partCount() == 0
+                && !branch.hasAssociatedSession()) {
             store.remove(branch);
         }
     }

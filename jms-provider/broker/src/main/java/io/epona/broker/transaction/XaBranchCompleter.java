@@ -40,7 +40,11 @@ public final class XaBranchCompleter {
     private final DestinationRegistry destinations;
 
     public XaBranchCompleter(
-            XaBranchAssociations branches, TransactionResources space, DestinationRegistry destinations, MessageRemover removal, RedeliveryHandler returns) {
+            XaBranchAssociations branches,
+            TransactionResources space,
+            DestinationRegistry destinations,
+            MessageRemover removal,
+            RedeliveryHandler returns) {
         this.destinations = destinations;
         this.branches = branches;
         this.space = space;
@@ -115,7 +119,8 @@ public final class XaBranchCompleter {
         } else if (outcome.isCommitted() == isCommitWanted) {
             return XaBranchResult.OK;
         }
-        return XaBranchResult.protocol("branch completed with a different outcome: xid=" + xid + " outcome=" + outcome.outcome());
+        return XaBranchResult.protocol(
+                "branch completed with a different outcome: xid=" + xid + " outcome=" + outcome.outcome());
     }
 
     private static XaBranchResult heuristic(XaOutcomeTable.XaOutcomeEntry outcome) {
@@ -292,7 +297,8 @@ public final class XaBranchCompleter {
 
     /** Dead-letters the sends of a branch whose outcome nobody knows. */
     private XaBranchResult deadLetter(XaBranch branch) {
-        if (!branch.is(XaBranch.XaBranchState.PREPARED) || !branch.work().consumed().isEmpty()) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED)
+                || !branch.work().consumed().isEmpty()) {
             return XaBranchResult.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
             return new XaBranchResult(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());

@@ -50,7 +50,8 @@ final class XaBranchDeadLetterSender {
             }
         });
         for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
-            LargeTransactionIterator walk = new LargeTransactionIterator(large.transaction().parts());
+            LargeTransactionIterator walk =
+                    new LargeTransactionIterator(large.transaction().parts());
             while (walk.next()) {
                 StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
                 if (message != null) {
@@ -64,7 +65,8 @@ final class XaBranchDeadLetterSender {
 
     private SendTarget targetOf(StoredMessage message) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
-        String queue = destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+        String queue =
+                destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
         try {
             if (!queue.isEmpty()) {
                 destinations.deadLetterQueue(queue);

@@ -42,7 +42,8 @@ public final class XaBranchStore implements JournaledState {
     private final LargeTransactionStore transactions;
     private final EpochClock clock;
 
-    public XaBranchStore(CoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
+    public XaBranchStore(
+            CoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
         this.transactions = transactions;
         this.outcomes = new XaOutcomeTable(
                 settings.limits().outcomes(), settings.transactions().outcomeRetentionMs());
@@ -133,7 +134,8 @@ public final class XaBranchStore implements JournaledState {
                     .forEachSent((message, send) ->
                             count[0] += publisher.queuesOf(message).contains(queue) ? 1 : 0);
             for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
-                for (LargeTransaction.DestinationSends part : large.transaction().parts()) {
+                for (LargeTransaction.DestinationSends part :
+                        large.transaction().parts()) {
                     count[0] += part.destination() == queue.number()
                             ? part.messages().messageCount()
                             : 0;

@@ -51,7 +51,8 @@ public final class XaOutcomeTable {
         private final long completedMs;
         private long position;
 
-        private XaOutcomeEntry(BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long completedMs, long position) {
+        private XaOutcomeEntry(
+                BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long completedMs, long position) {
             this.xid = xid;
             this.outcome = outcome;
             this.isReadOnly = isReadOnly;

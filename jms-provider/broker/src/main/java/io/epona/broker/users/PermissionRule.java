@@ -11,7 +11,13 @@ import java.util.Set;
  * @param text the line as written in the file
  * @param roles {@link #EVERYBODY} matches all clients, including anonymous ones
  */
-record PermissionRule(int line, String text, boolean isAllowing, Set<String> roles, Set<Permission> rights, List<DestinationPattern> destinations) {
+record PermissionRule(
+        int line,
+        String text,
+        boolean isAllowing,
+        Set<String> roles,
+        Set<Permission> rights,
+        List<DestinationPattern> destinations) {
     static final String EVERYBODY = "*";
 
     /** The destinations of one kind whose names match a pattern. */

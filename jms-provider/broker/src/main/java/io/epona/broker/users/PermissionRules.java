@@ -55,8 +55,7 @@ public final class PermissionRules {
                 rules.add(parse(number, text));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "invalid permissions file: file=" + file + " line=" + number + " reason=" + e.getMessage(),
-                        e);
+                        "invalid permissions file: file=" + file + " line=" + number + " reason=" + e.getMessage(), e);
             }
         }
         return new PermissionRules(rules);
@@ -128,7 +127,8 @@ public final class PermissionRules {
 
     private static PermissionRule.DestinationPattern place(PermissionScope scope, Set<Permission> rights) {
         if (scope == PermissionScope.BROKER && !rights.contains(Permission.ADMINISTER)) {
-            throw new IllegalArgumentException("only the administer permission applies to the broker: rights=" + rights);
+            throw new IllegalArgumentException(
+                    "only the administer permission applies to the broker: rights=" + rights);
         }
         for (String word : Wildcards.words(scope.name())) {
             if (word.length() > 1 && (word.contains(Wildcards.ONE_WORD) || word.contains(Wildcards.ANY_WORDS))) {

@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.ChunkDeadlineHeap;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryAttributes;
-import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.HeldMessageLocks;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueName;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
-import io.epona.broker.store.EffectWriter.StoredMessage;
 import io.epona.broker.store.BrokerMessageEncoder;
+import io.epona.broker.store.EffectWriter.StoredMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,7 +72,8 @@ class BacklogIndexTest {
 
         Run(long seed) {
             random = new Random(seed);
-            DestinationRegistry destinations = new DestinationRegistry(null, each -> {}, new ChunkDeadlineHeap(), policies, targets, true);
+            DestinationRegistry destinations =
+                    new DestinationRegistry(null, each -> {}, new ChunkDeadlineHeap(), policies, targets, true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
@@ -205,8 +206,8 @@ class BacklogIndexTest {
         @Override
         public EncodedMessage read(QueueEntryChunk chunk, int index) {
             Entry entry = byNumber.get(chunk.number(index));
-            StoredMessage message =
-                    encoder.encode(new BrokerMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
+            StoredMessage message = encoder.encode(
+                    new BrokerMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
             return EncodedMessage.of(message.buffer(), message.offset(), message.length());
         }
 

@@ -205,8 +205,8 @@ class IndexedLogTest implements BrokerEventLoop, DurabilityListener {
 
     private List<Long> positions(String selector) {
         try {
-            return positions(
-                    log.walk(journal.oldestPosition(), journal.appendPosition(), log.queryFor(MessageSelector.parse(selector))));
+            return positions(log.walk(
+                    journal.oldestPosition(), journal.appendPosition(), log.queryFor(MessageSelector.parse(selector))));
         } catch (SelectorSyntaxException e) {
             throw new AssertionError(selector, e);
         }

@@ -99,7 +99,10 @@ class MessageImportEncoderTest {
 
         assertEquals(
                 Protocol.MAX_MESSAGE_LENGTH,
-                new MessageImportEncoder().write(fields("body", "x".repeat(room))).encoded().length);
+                new MessageImportEncoder()
+                        .write(fields("body", "x".repeat(room)))
+                        .encoded()
+                        .length);
         assertEquals(
                 "message is too long: length=16777217 limit=16777216", problem(fields("body", "x".repeat(room + 1))));
     }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.OfflineMessageReader;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
@@ -125,7 +125,8 @@ class OfflineMessageImporterTest {
     void shouldNotWriteIntoTheJournalOfANewerVersion() throws Exception {
         append(UNKNOWN_TYPE, 9, 8);
 
-        IllegalStateException e = assertThrows(IllegalStateException.class, () -> OfflineMessageImporter.open(directory));
+        IllegalStateException e =
+                assertThrows(IllegalStateException.class, () -> OfflineMessageImporter.open(directory));
 
         assertTrue(e.getMessage().startsWith("journal was written by a newer version: directory="), e::getMessage);
         assertEquals(1, content().unknownCount());

@@ -42,8 +42,8 @@ class MessageQueueTest {
     }
 
     private DispatchResult dispatch(long durablePosition) {
-        return queue.dispatch(
-                new DispatchTurn().begin(durablePosition, 0, 1_000_000, 1, (chunk, index) -> queue.remove(chunk, index)));
+        return queue.dispatch(new DispatchTurn()
+                .begin(durablePosition, 0, 1_000_000, 1, (chunk, index) -> queue.remove(chunk, index)));
     }
 
     @Test
@@ -229,7 +229,9 @@ class MessageQueueTest {
         }
         QueueConsumer holder = new QueueConsumer(queue, new Recorder());
         queue.attach(holder);
-        assertEquals(MessageClaimResult.LOCKED, HeldMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
+        assertEquals(
+                MessageClaimResult.LOCKED,
+                HeldMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
         holder.takeInFlight(1, 1, (chunk, index) -> queue.requeue(chunk, index));
 
         consumer(10);
@@ -261,8 +263,12 @@ class MessageQueueTest {
         dispatch(ALL_DURABLE);
         QueueConsumer other = new QueueConsumer(queue, new Recorder());
 
-        assertEquals(MessageClaimResult.TAKEN, HeldMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
-        assertEquals(MessageClaimResult.GONE, HeldMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
+        assertEquals(
+                MessageClaimResult.TAKEN,
+                HeldMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
+        assertEquals(
+                MessageClaimResult.GONE,
+                HeldMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
     }
 
     @Test

@@ -14,7 +14,8 @@ class QueueInsertionTest {
     private final MessageQueue queue = new MessageQueue(1, "reader", true, work -> {});
 
     private void insert(long number, long dueMs) {
-        QueueInsertion.add(queue, new QueueInsertion.Entry(number, number, LENGTH, 0, dueMs, TRAITS, MessageGroupKey.NONE));
+        QueueInsertion.add(
+                queue, new QueueInsertion.Entry(number, number, LENGTH, 0, dueMs, TRAITS, MessageGroupKey.NONE));
     }
 
     @Test

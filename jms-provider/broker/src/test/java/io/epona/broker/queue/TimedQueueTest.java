@@ -100,7 +100,8 @@ class TimedQueueTest {
 
         delivered.clear();
         consumer.addCredit(1, 1);
-        assertEquals(DispatchResult.NOT_DURABLE, queue.dispatch(new DispatchTurn().begin(8, 100, 100, 1, this::expire)));
+        assertEquals(
+                DispatchResult.NOT_DURABLE, queue.dispatch(new DispatchTurn().begin(8, 100, 100, 1, this::expire)));
         assertEquals(DispatchResult.DONE, queue.dispatch(new DispatchTurn().begin(9, 100, 100, 1, this::expire)));
         assertEquals(List.of(1L), delivered);
     }
@@ -192,7 +193,8 @@ class TimedQueueTest {
     void shouldKeepAnExpiredMessageThatCannotBeRemoved() {
         add(1, PRIORITY, 100, 0);
         QueueEntryChunk chunk = deadlines.pollDue(100);
-        QueueEntryScheduler.onDeadline(queue, chunk, 100, (entry, index) -> QueueEntryScheduler.keepExpired(queue, entry, index, 300));
+        QueueEntryScheduler.onDeadline(
+                queue, chunk, 100, (entry, index) -> QueueEntryScheduler.keepExpired(queue, entry, index, 300));
 
         assertEquals(300, deadlines.nextMs());
         assertEquals(List.of(), deliver(10, 200));

@@ -53,7 +53,11 @@ class BrokerAuditTest {
                 Users.none(),
                 CoreSettings.XaSettings.DEFAULT);
         state = BrokerState.empty(
-                settings, new DestinationPolicies(settings.destinations()), new ChunkDeadlineHeap(), work -> {}, () -> 1);
+                settings,
+                new DestinationPolicies(settings.destinations()),
+                new ChunkDeadlineHeap(),
+                work -> {},
+                () -> 1);
         state.open(journal);
         memory = state.stores().memory();
         queue = state.destinations().createQueue("orders");

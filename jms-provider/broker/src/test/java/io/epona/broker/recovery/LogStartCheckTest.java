@@ -3,8 +3,8 @@ package io.epona.broker.recovery;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.store.EffectWriter;
 import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.ExpectedLogStart;

@@ -38,7 +38,8 @@ public final class SimulatedCluster implements Agreement {
     public Journal takeOver(SimulatedStore store, RecoveryHandler broker, DurabilityListener listener)
             throws JournalOpenException {
         leader = null;
-        ReplicationProgress progress = new ReplicationProgress(broker, new BatchPositionIndex(store.config().segmentLength() / MARKS_PER_SEGMENT));
+        ReplicationProgress progress = new ReplicationProgress(
+                broker, new BatchPositionIndex(store.config().segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal files = store.open(progress, new DurabilityListener() {
             @Override
             public void onDurable(long position) {

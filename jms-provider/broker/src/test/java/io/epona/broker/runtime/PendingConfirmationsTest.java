@@ -14,17 +14,18 @@ class PendingConfirmationsTest {
     /** Exceeds the initial capacity. */
     private static final int COUNT = 1_025;
 
-    private final MessageStageLatencies stages = new MessageStageLatencies(new VolatileJournal(new DurabilityListener() {
-        @Override
-        public void onDurable(long position) {
-            // The test sets the durable position.
-        }
+    private final MessageStageLatencies stages =
+            new MessageStageLatencies(new VolatileJournal(new DurabilityListener() {
+                @Override
+                public void onDurable(long position) {
+                    // The test sets the durable position.
+                }
 
-        @Override
-        public void onFailed(Throwable cause) {
-            throw new AssertionError(cause);
-        }
-    }));
+                @Override
+                public void onFailed(Throwable cause) {
+                    throw new AssertionError(cause);
+                }
+            }));
     private final PendingConfirmations confirmations = new PendingConfirmations(stages);
 
     /** A session that records its callbacks. */

@@ -97,7 +97,8 @@ class CronExpressionTest {
         "0 0 31 2 *, never fires",
     })
     void shouldRejectInvalidExpressions(String line, String reason) {
-        IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> CronExpression.parse(line, BERLIN));
+        IllegalArgumentException e =
+                assertThrows(IllegalArgumentException.class, () -> CronExpression.parse(line, BERLIN));
         assertTrue(e.getMessage().contains(reason), e.getMessage());
     }
 }

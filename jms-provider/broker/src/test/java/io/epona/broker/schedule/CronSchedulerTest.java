@@ -66,7 +66,11 @@ class CronSchedulerTest {
     @BeforeEach
     void start() throws Exception {
         state = BrokerState.empty(
-                settings, new DestinationPolicies(DestinationSettings.DEFAULT), new ChunkDeadlineHeap(), queue -> {}, () -> nowMs);
+                settings,
+                new DestinationPolicies(DestinationSettings.DEFAULT),
+                new ChunkDeadlineHeap(),
+                queue -> {},
+                () -> nowMs);
         BrokerRecovery recovery = new BrokerRecovery(state);
         DurabilityListener listener = new DurabilityListener() {
             @Override
@@ -136,7 +140,8 @@ class CronSchedulerTest {
 
     private void add(String name, String cron) {
         CronExpression line = CronExpression.parse(cron, ZoneId.of("Europe/Berlin"));
-        timetable.add(new CronSchedule(state.publisher().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
+        timetable.add(
+                new CronSchedule(state.publisher().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
     }
 
     /** The due times of the messages in the queue, taken from their ids. */

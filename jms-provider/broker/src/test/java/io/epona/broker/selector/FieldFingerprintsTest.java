@@ -70,7 +70,8 @@ class FieldFingerprintsTest {
         int equalCount = 0;
         for (Object wanted : VALUES) {
             MessageSelector selector = MessageSelector.parse("value = " + literal(wanted));
-            FieldEquality equality = selector.requiredEqualities(name -> true).get(0).get(0);
+            FieldEquality equality =
+                    selector.requiredEqualities(name -> true).get(0).get(0);
             for (Object value : VALUES) {
                 SampleMessage message = new SampleMessage().with("value", value);
                 if (message.matches(selector)) {

@@ -95,11 +95,13 @@ class SelectorSyntaxTest {
             MessageSelector deepest = MessageSelector.parse(parts[0].repeat(limit) + parts[1] + parts[2].repeat(limit));
             assertEquals(parts[0].equals("("), message.matches(deepest));
             String deeper = parts[0].repeat(limit + 1) + parts[1] + parts[2].repeat(limit + 1);
-            SelectorSyntaxException e = assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(deeper));
+            SelectorSyntaxException e =
+                    assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(deeper));
             assertTrue(e.getMessage().contains("limit=" + limit), e.getMessage());
         }
         assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse("a = " + "- ".repeat(30_000) + "1"));
-        assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse("(".repeat(MessageSelector.MAX_LENGTH)));
+        assertThrows(
+                SelectorSyntaxException.class, () -> MessageSelector.parse("(".repeat(MessageSelector.MAX_LENGTH)));
     }
 
     @Test
@@ -110,7 +112,8 @@ class SelectorSyntaxTest {
         assertEquals("T", message.truth("b NOT IN ('x'" + ",'y'".repeat(16_000) + ")"));
         String literal = "b <> '" + "x".repeat(MessageSelector.MAX_LENGTH - 7) + "'";
         assertTrue(message.matches(MessageSelector.parse(literal)));
-        SelectorSyntaxException e = assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(literal + " "));
+        SelectorSyntaxException e =
+                assertThrows(SelectorSyntaxException.class, () -> MessageSelector.parse(literal + " "));
         assertTrue(e.getMessage().contains("limit=" + MessageSelector.MAX_LENGTH), e.getMessage());
     }
 
@@ -142,7 +145,8 @@ class SelectorSyntaxTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         byte[] good = message.bytes();
-        MessageSelector selector = MessageSelector.parse("b LIKE '%x%' AND zzz IS NULL AND JMSType IS NULL AND JMSMessageID IS NULL");
+        MessageSelector selector =
+                MessageSelector.parse("b LIKE '%x%' AND zzz IS NULL AND JMSType IS NULL AND JMSMessageID IS NULL");
         NioBuffer buffer = new NioBuffer();
         for (int i = 0; i < 50_000; i++) {
             byte[] bad = good.clone();

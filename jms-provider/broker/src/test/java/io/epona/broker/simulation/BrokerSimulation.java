@@ -5,9 +5,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConnectionEncoder;
 import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SessionId;
 import io.epona.testing.model.ModelViolation;
@@ -166,7 +166,8 @@ final class BrokerSimulation implements FaultDriver {
         ModelViolation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);
         ModelViolation.unless(broker.core().failedRequestCount() == 0, "request has failed", () -> "see the log");
         for (WireApplication client : clients) {
-            ModelViolation.unless(client.wire.disconnection() == null, "client is disconnected", client.wire::disconnection);
+            ModelViolation.unless(
+                    client.wire.disconnection() == null, "client is disconnected", client.wire::disconnection);
         }
     }
 

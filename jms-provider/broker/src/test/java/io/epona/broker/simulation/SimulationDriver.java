@@ -6,9 +6,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.read.ListAppender;
 import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.FaultDriver;
 import org.slf4j.LoggerFactory;
 

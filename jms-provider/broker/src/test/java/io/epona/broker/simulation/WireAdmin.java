@@ -21,13 +21,13 @@ import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DestinationState;
-import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.DriverResponse;
-import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ScheduleSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -191,7 +191,8 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse replay(DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
+    public DriverResponse replay(
+            DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
         String name = "replay-" + ++replayCount;
         ReplayRequest step = (replay, afterMessage, forgetsName) -> wire.ask(request -> new ReplayMessagesEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)

@@ -11,14 +11,14 @@ import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.ModelBranchDecision;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,9 @@ final class WireClients implements ClientDriver {
         WireSession session = session(id);
         if (simulation.broker.journal().isFull() && !session.hasCredit()) {
             // With disk and memory both full, a producer waits; this one gives up without sending.
-            return messages.stream().map(message -> new DriverResponse(0, "no credit")).toList();
+            return messages.stream()
+                    .map(message -> new DriverResponse(0, "no credit"))
+                    .toList();
         }
         List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
         List<Long> sequences = messages.stream()
@@ -137,7 +139,8 @@ final class WireClients implements ClientDriver {
     @Override
     public DriverResponse decide(String branch, ModelBranchDecision decision) {
         WireSession session = simulation.admin().session(SessionId.Mode.XA);
-        DriverResponse result = simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
+        DriverResponse result =
+                simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
         if (decision == ModelBranchDecision.OPERATOR_COMMIT || decision == ModelBranchDecision.OPERATOR_ROLLBACK) {
             simulation.repeating(() -> session.complete(branch, BranchVerb.FORGET));
         }
@@ -167,7 +170,9 @@ final class WireClients implements ClientDriver {
     public void close(int id, List<ObservedDelivery> seen) {
         WireApplication client = simulation.ownerOf(id);
         WireConsumer consumer = client.consumers.get(id);
-        consumer.held.keySet().retainAll(seen.stream().map(ObservedDelivery::tag).collect(Collectors.toSet()));
+        consumer.held
+                .keySet()
+                .retainAll(seen.stream().map(ObservedDelivery::tag).collect(Collectors.toSet()));
         consumer.close(client.wire);
         client.forget(List.of());
         if (consumer.isVolatile()) {

@@ -12,8 +12,8 @@ import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesDecoder;
 import io.epona.protocol.wire.ValuesEncoder;
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ObservedDelivery;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,9 +90,10 @@ final class WireMessages {
             throw new AssertionError("checksum is wrong or missing: consumer=" + consumer + " checksum=" + checksum);
         }
         MessageDecoder message = new MessageDecoder().wrapAndApplyHeader(wrap(encoded), 0, new MessageHeaderDecoder());
-        ObservedDelivery.Headers headers =
-                new ObservedDelivery.Headers(message.flags().persistent(), message.priority(), message.expirationMs() != 0);
-        DestinationAddress destination = new DestinationAddress(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
+        ObservedDelivery.Headers headers = new ObservedDelivery.Headers(
+                message.flags().persistent(), message.priority(), message.expirationMs() != 0);
+        DestinationAddress destination =
+                new DestinationAddress(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
         message.skipMessageId();
         message.skipCorrelationId();
         message.skipJmsType();

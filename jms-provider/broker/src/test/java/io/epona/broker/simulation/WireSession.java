@@ -1,8 +1,8 @@
 package io.epona.broker.simulation;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.BranchAnsweredDecoder;
@@ -24,11 +24,11 @@ import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchEncoder;
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.SeededBody;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.ModelMessageProperties;
-import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.SeededBody;
 import io.epona.testing.driver.SessionId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -159,7 +159,14 @@ final class WireSession {
     /** Sends a message with a bit flipped in transit. It is never resent, so it must never appear. */
     void sendDamaged(Random random) {
         byte[] message = WireMessages.encode(new ModelMessage(
-                "damaged", DestinationAddress.queue("damaged"), true, 0, 0, 0, ModelMessageProperties.NONE, new SeededBody(0, random.nextInt(100))));
+                "damaged",
+                DestinationAddress.queue("damaged"),
+                true,
+                0,
+                0,
+                0,
+                ModelMessageProperties.NONE,
+                new SeededBody(0, random.nextInt(100))));
         int checksum = MessageChecksum.of(message, 0, message.length);
         message[random.nextInt(message.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
         write(message, false, lastSequence + 1, checksum);
@@ -340,7 +347,9 @@ final class WireSession {
     private static DriverResponse answer(WireConnection.Frame frame) {
         BranchAnsweredDecoder answer =
                 new BranchAnsweredDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
-        return answer.code() == 0 ? DriverResponse.ACCEPTED : DriverResponse.rejected("XA " + answer.code() + " " + answer.text());
+        return answer.code() == 0
+                ? DriverResponse.ACCEPTED
+                : DriverResponse.rejected("XA " + answer.code() + " " + answer.text());
     }
 
     Set<String> preparedBranches() {

@@ -7,9 +7,9 @@ import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.ProducerAdvancedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DurabilityListener;
@@ -113,7 +113,8 @@ class CheckpointContentTest {
         for (int i = 0; i < 50_000; i++) {
             number += 1 + random.nextInt(random.nextInt(100) == 0 ? 1 << 30 : 3);
             long position = random.nextInt(20) == 0 ? -1 - i : random.nextLong() >>> 1 + random.nextInt(40) & -8;
-            int traits = QueueEntryAttributes.of(1 + random.nextInt(9_000), random.nextInt(10) == 0, random.nextInt(70_000));
+            int traits =
+                    QueueEntryAttributes.of(1 + random.nextInt(9_000), random.nextInt(10) == 0, random.nextInt(70_000));
             long expirationMs = random.nextInt(3) == 0 ? random.nextLong() >>> 1 : 0;
             long dueMs = random.nextInt(5) == 0 ? random.nextLong() >>> 1 : 0;
             queue.add(number, position, random.nextInt(1 << 24), PRIORITY, expirationMs, dueMs, traits);

@@ -4,10 +4,10 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.AdminRequestSender.QueueSelection;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -58,9 +58,10 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
-        ResumableConnection link = ResumableConnection.connect(new ConnectTarget(parse(uri), Credentials.of(userName, password)), failure -> {
-            // The next call reports the failure.
-        });
+        ResumableConnection link = ResumableConnection.connect(
+                new ConnectTarget(parse(uri), Credentials.of(userName, password)), failure -> {
+                    // The next call reports the failure.
+                });
         boolean isOpen = false;
         try {
             link.handshake("");
@@ -123,7 +124,8 @@ public final class EponaAdmin implements AutoCloseable {
         if (link.protocolVersion() < version) {
             throw JmsErrors.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for this operation: protocolVersion=" + link.protocolVersion() + " wanted=" + version);
+                    "broker is too old for this operation: protocolVersion=" + link.protocolVersion() + " wanted="
+                            + version);
         }
     }
 
@@ -188,7 +190,9 @@ public final class EponaAdmin implements AutoCloseable {
                 row.counts().inFlight(),
                 row.counts().bytes(),
                 row.counts().consumers());
-        AdminPaging.forEachRow(after -> administration.listSubscriptions(topic, after, PAGE_ROWS), row -> infos.add(toInfo.apply(row)));
+        AdminPaging.forEachRow(
+                after -> administration.listSubscriptions(topic, after, PAGE_ROWS),
+                row -> infos.add(toInfo.apply(row)));
         return infos;
     }
 
@@ -327,7 +331,8 @@ public final class EponaAdmin implements AutoCloseable {
 
     private MessagesHandled purge(QueueSelection selection, boolean isForced, long limit, LongConsumer progress)
             throws JMSException {
-        return AdminPaging.runInBatches((place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
+        return AdminPaging.runInBatches(
+                (place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
     }
 
     /**
@@ -344,7 +349,8 @@ public final class EponaAdmin implements AutoCloseable {
             throws JMSException {
         QueueSelection selection = selection(queue, selector);
         Objects.requireNonNull(target, "target");
-        return AdminPaging.runInBatches((place, count) -> administration.move(selection, target, place, count), limit, progress);
+        return AdminPaging.runInBatches(
+                (place, count) -> administration.move(selection, target, place, count), limit, progress);
     }
 
     private static QueueSelection selection(String queue, String selector) {

@@ -1,7 +1,7 @@
 package io.epona.jms.check;
 
-import io.epona.protocol.TransactionCheckProtocol;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.TransactionCheckProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 

@@ -43,7 +43,8 @@ public final class CheckedTransactions implements AutoCloseable {
     /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
-    private CheckedTransactions(CheckSettings settings, ResumableConnection link, XAConnection connection) throws JMSException {
+    private CheckedTransactions(CheckSettings settings, ResumableConnection link, XAConnection connection)
+            throws JMSException {
         this.settings = settings;
         this.link = link;
         this.branches = link.openSession(false).branches();
@@ -56,9 +57,10 @@ public final class CheckedTransactions implements AutoCloseable {
      * @param checker null for a process that only sends; another process of the group must then have one
      */
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
-        ConnectTarget way = new ConnectTarget(EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
-        ResumableConnection link =
-                ResumableConnection.connect(way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
+        ConnectTarget way = new ConnectTarget(
+                EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
+        ResumableConnection link = ResumableConnection.connect(
+                way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {
@@ -163,7 +165,9 @@ public final class CheckedTransactions implements AutoCloseable {
                 throw JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
             } else if (e.errorCode != XAException.XAER_NOTA) {
                 throw JmsErrors.of(
-                        ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was completed with a different outcome: " + e.getMessage(), e);
+                        ErrorCode.TRANSACTION_ROLLED_BACK,
+                        "transaction was completed with a different outcome: " + e.getMessage(),
+                        e);
             }
         }
     }

@@ -54,7 +54,10 @@ final class ReadOnlyJndiContext implements Context {
             } else if (next == null) {
                 throw at(new NameNotFoundException("name not found: name=" + name), name, i);
             } else if (i + 1 < name.size()) {
-                throw at(new NotContextException("name is bound to an object, not a context: name=" + name), name, i + 1);
+                throw at(
+                        new NotContextException("name is bound to an object, not a context: name=" + name),
+                        name,
+                        i + 1);
             } else {
                 return next;
             }
@@ -131,7 +134,9 @@ final class ReadOnlyJndiContext implements Context {
             boolean isLevel = value instanceof JndiBindings;
             // The key is one part of a name, in which a slash has to stay quoted.
             Name name = new CompositeName().add(entry.getKey());
-            objects.put(name.toString(), isLevel ? new ReadOnlyJndiContext((JndiBindings) value, environment, path(name)) : value);
+            objects.put(
+                    name.toString(),
+                    isLevel ? new ReadOnlyJndiContext((JndiBindings) value, environment, path(name)) : value);
         }
         return objects;
     }

@@ -133,7 +133,11 @@ final class AdminFrames {
         });
     }
 
-    static OutgoingFrame replay(int request, AdminRequestSender.ReplayRange range, AdminRequestSender.QueueCursor cursor, boolean isToBeForgotten) {
+    static OutgoingFrame replay(
+            int request,
+            AdminRequestSender.ReplayRange range,
+            AdminRequestSender.QueueCursor cursor,
+            boolean isToBeForgotten) {
         byte[] source = bytes(range.source());
         byte[] selector = bytes(range.selector());
         byte[] target = bytes(range.target());
@@ -184,7 +188,11 @@ final class AdminFrames {
     }
 
     static OutgoingFrame reschedule(
-            int request, AdminRequestSender.QueueSelection selection, long dueMs, AdminRequestSender.QueueCursor cursor, int limit) {
+            int request,
+            AdminRequestSender.QueueSelection selection,
+            long dueMs,
+            AdminRequestSender.QueueCursor cursor,
+            int limit) {
         byte[] queue = bytes(selection.queue());
         byte[] selector = bytes(selection.selector());
         return new OutgoingFrame(FIXED_LENGTH + queue.length + selector.length, (buffer, offset, header) -> {
@@ -256,7 +264,11 @@ final class AdminFrames {
     }
 
     static OutgoingFrame purge(
-            int request, AdminRequestSender.QueueSelection selection, AdminRequestSender.QueueCursor cursor, int limit, boolean isForced) {
+            int request,
+            AdminRequestSender.QueueSelection selection,
+            AdminRequestSender.QueueCursor cursor,
+            int limit,
+            boolean isForced) {
         byte[] queue = bytes(selection.queue());
         byte[] selector = bytes(selection.selector());
         return new OutgoingFrame(FIXED_LENGTH + queue.length + selector.length, (buffer, offset, header) -> {
@@ -274,21 +286,26 @@ final class AdminFrames {
     }
 
     static OutgoingFrame move(
-            int request, AdminRequestSender.QueueSelection selection, String target, AdminRequestSender.QueueCursor cursor, int limit) {
+            int request,
+            AdminRequestSender.QueueSelection selection,
+            String target,
+            AdminRequestSender.QueueCursor cursor,
+            int limit) {
         byte[] queue = bytes(selection.queue());
         byte[] selector = bytes(selection.selector());
         byte[] to = bytes(target);
-        return new OutgoingFrame(FIXED_LENGTH + queue.length + selector.length + to.length, (buffer, offset, header) -> {
-            MoveMessagesEncoder move = new MoveMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
-            move.request(request)
-                    .maxMessages(limit)
-                    .priority((short) cursor.priority())
-                    .lastMessage(cursor.lastMessage())
-                    .afterMessage(cursor.afterMessage())
-                    .putQueue(queue, 0, queue.length)
-                    .putSelector(selector, 0, selector.length)
-                    .putTarget(to, 0, to.length);
-            return Protocol.HEADER_LENGTH + move.encodedLength();
-        });
+        return new OutgoingFrame(
+                FIXED_LENGTH + queue.length + selector.length + to.length, (buffer, offset, header) -> {
+                    MoveMessagesEncoder move = new MoveMessagesEncoder().wrapAndApplyHeader(buffer, offset, header);
+                    move.request(request)
+                            .maxMessages(limit)
+                            .priority((short) cursor.priority())
+                            .lastMessage(cursor.lastMessage())
+                            .afterMessage(cursor.afterMessage())
+                            .putQueue(queue, 0, queue.length)
+                            .putSelector(selector, 0, selector.length)
+                            .putTarget(to, 0, to.length);
+                    return Protocol.HEADER_LENGTH + move.encodedLength();
+                });
     }
 }

@@ -2,12 +2,12 @@ package io.epona.jms.link;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.receive.SessionTransport;
 import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.SessionTransport;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
@@ -49,10 +49,15 @@ public final class AdminRequestSender {
      * @param properties properties set on this queue or topic, which override the broker's settings
      */
     public record ListingRow(
-            DestinationKind kind, String name, String clientId, DestinationCounts counts, Map<String, String> properties) {}
+            DestinationKind kind,
+            String name,
+            String clientId,
+            DestinationCounts counts,
+            Map<String, String> properties) {}
 
     /** The statistics of a queue, topic or subscription. */
-    public record DestinationCounts(long messages, long inFlight, long delayed, long bytes, long consumers, long subscriptions) {}
+    public record DestinationCounts(
+            long messages, long inFlight, long delayed, long bytes, long consumers, long subscriptions) {}
 
     /** One page of a listing, and whether it is the last. */
     public record ListingPage(List<ListingRow> rows, boolean isComplete) {}
@@ -74,13 +79,15 @@ public final class AdminRequestSender {
     public record QueueSelection(String queue, String selector) {}
 
     /** Blocks until the broker responds. */
-    public ListingPage listDestinations(DestinationKind kind, ListingRow after, int limit, String pattern) throws JMSException {
+    public ListingPage listDestinations(DestinationKind kind, ListingRow after, int limit, String pattern)
+            throws JMSException {
         return (ListingPage) call(number -> AdminFrames.listDestinations(number, kind, after, limit, pattern), "list");
     }
 
     /** Blocks until the broker responds. */
     public ListingPage listSubscriptions(String topic, ListingRow after, int limit) throws JMSException {
-        return (ListingPage) call(number -> AdminFrames.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
+        return (ListingPage)
+                call(number -> AdminFrames.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
     }
 
     /** Blocks until the broker has reloaded users and permissions. */
@@ -125,7 +132,8 @@ public final class AdminRequestSender {
 
     /** Blocks until the deletion is durable, and returns the number of messages dropped. */
     public long delete(DestinationKind kind, String name, boolean isForced) throws JMSException {
-        return ((BulkStepResult) call(number -> AdminFrames.delete(number, kind, name, isForced), "delete name=" + name))
+        return ((BulkStepResult)
+                        call(number -> AdminFrames.delete(number, kind, name, isForced), "delete name=" + name))
                 .count();
     }
 
@@ -135,14 +143,16 @@ public final class AdminRequestSender {
      * @param isForced whether to purge even while a restarted broker still waits for clients to report their
      *     unacknowledged messages
      */
-    public BulkStepResult purge(QueueSelection selection, QueueCursor cursor, int limit, boolean isForced) throws JMSException {
+    public BulkStepResult purge(QueueSelection selection, QueueCursor cursor, int limit, boolean isForced)
+            throws JMSException {
         return (BulkStepResult) call(
                 number -> AdminFrames.purge(number, selection, cursor, limit, isForced),
                 "purge queue=" + selection.queue());
     }
 
     /** Moves one batch of messages. Blocks until the move is durable. */
-    public BulkStepResult move(QueueSelection selection, String target, QueueCursor cursor, int limit) throws JMSException {
+    public BulkStepResult move(QueueSelection selection, String target, QueueCursor cursor, int limit)
+            throws JMSException {
         return (BulkStepResult) call(
                 number -> AdminFrames.move(number, selection, target, cursor, limit),
                 "move queue=" + selection.queue() + " target=" + target);
@@ -185,7 +195,8 @@ public final class AdminRequestSender {
      *
      * @param dueMs the new delivery time; 0 delivers at once, a negative value removes the messages
      */
-    public BulkStepResult reschedule(QueueSelection selection, long dueMs, QueueCursor cursor, int limit) throws JMSException {
+    public BulkStepResult reschedule(QueueSelection selection, long dueMs, QueueCursor cursor, int limit)
+            throws JMSException {
         return (BulkStepResult) call(
                 number -> AdminFrames.reschedule(number, selection, dueMs, cursor, limit),
                 "reschedule queue=" + selection.queue());
@@ -239,8 +250,7 @@ public final class AdminRequestSender {
         if (handled.count() == 0) {
             throw JmsErrors.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "message not found in the log: messageId=" + beginning.messageId() + " destination="
-                            + destination);
+                    "message not found in the log: messageId=" + beginning.messageId() + " destination=" + destination);
         }
         // A subscription starts after its position.
         return handled.place().lastMessage() - 1;

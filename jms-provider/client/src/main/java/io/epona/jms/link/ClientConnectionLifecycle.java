@@ -301,7 +301,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             dialer.stop();
             moveTo(ClientConnectionState.NEW);
             boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
-            fail(waiting, isOfLogin ? new ClientFailure(reason.code(), reason.text() + "; check the credentials") : reason);
+            fail(
+                    waiting,
+                    isOfLogin ? new ClientFailure(reason.code(), reason.text() + "; check the credentials") : reason);
         } else {
             if (state == ClientConnectionState.GREETING) {
                 moveTo(ClientConnectionState.DIALING);
@@ -347,7 +349,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             // A rejection names its own remedy.
             boolean needsAdvice = reason.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
             String advice = needsAdvice ? "; is it running? If so, " + ClientFrameReader.PORT_ADVICE : "";
-            fail(waiting, new ClientFailure(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
+            fail(
+                    waiting,
+                    new ClientFailure(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
         }
     }
 
@@ -375,7 +379,10 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private void fail(ClientFailure reason) {
         failure = reason;
         moveTo(ClientConnectionState.FAILED);
-        LOG.warn("connection failed permanently: code={} reason={}", reason.code().label(), reason.text());
+        LOG.warn(
+                "connection failed permanently: code={} reason={}",
+                reason.code().label(),
+                reason.text());
         resumption.stop();
         endReader();
         routes.sessions().forEach(session -> session.fail(reason));

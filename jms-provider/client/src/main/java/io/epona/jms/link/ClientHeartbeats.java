@@ -67,7 +67,9 @@ final class ClientHeartbeats {
         if (silentNs > SILENCE_LIMIT * intervalNs) {
             stop();
             long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNs);
-            reader.end(new ClientFailure(ErrorCode.PEER_SILENT, "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
+            reader.end(new ClientFailure(
+                    ErrorCode.PEER_SILENT,
+                    "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
             reader.link().drop();
         } else if (nowNs - writer.lastFlushNs() >= intervalNs / 2) {
             writer.write(ConnectionControlFrames.heartbeat());

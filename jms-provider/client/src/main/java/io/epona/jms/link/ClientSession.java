@@ -224,7 +224,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
         if (!isConnectionClosing) {
             last = requests.begin(
-                    number -> SessionRequestFrames.closeSession(number, context.number()), () -> link.remove(context.number()));
+                    number -> SessionRequestFrames.closeSession(number, context.number()),
+                    () -> link.remove(context.number()));
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
@@ -305,7 +306,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
         monitor.lock();
         try {
             PendingRequests.Request request = requests.call(
-                    number -> SessionRequestFrames.unsubscribe(number, subscription), "unsubscribe subscription=" + subscription);
+                    number -> SessionRequestFrames.unsubscribe(number, subscription),
+                    "unsubscribe subscription=" + subscription);
             ClientFailure refusal = request.rejection();
             boolean wasDoneBefore =
                     request.isRepeated() && refusal != null && refusal.code() == ErrorCode.NO_SUCH_SUBSCRIPTION;

@@ -38,7 +38,8 @@ public final class ResumableConnection implements XaSessionTransport {
     private final ClientEventLoop loop;
     private final ClientFrameWriter writer;
     private final FrameRoutingTable routes = new FrameRoutingTable();
-    private final TemporaryDestinationRegistry temporaryNames = new TemporaryDestinationRegistry(() -> openSession(false));
+    private final TemporaryDestinationRegistry temporaryNames =
+            new TemporaryDestinationRegistry(() -> openSession(false));
     private final ClientConnectionLifecycle lifecycle;
     private final Consumer<JMSException> onFailure;
     private final ReentrantLock handshakeLock = new ReentrantLock();
@@ -48,7 +49,11 @@ public final class ResumableConnection implements XaSessionTransport {
     private volatile boolean isCloseRequested;
     private boolean isHandshakeDone;
 
-    private ResumableConnection(ConnectTarget target, ClientRuntime runtime, SharedEventLoop.Lease lease, Consumer<JMSException> onFailure) {
+    private ResumableConnection(
+            ConnectTarget target,
+            ClientRuntime runtime,
+            SharedEventLoop.Lease lease,
+            Consumer<JMSException> onFailure) {
         this.runtime = runtime;
         this.uri = target.uri();
         this.loop = lease.loop();
@@ -65,14 +70,16 @@ public final class ResumableConnection implements XaSessionTransport {
      * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
-    public static ResumableConnection connect(ConnectTarget target, Consumer<JMSException> onFailure) throws JMSException {
+    public static ResumableConnection connect(ConnectTarget target, Consumer<JMSException> onFailure)
+            throws JMSException {
         return connect(target, ClientRuntime.SHARED, onFailure);
     }
 
     /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
-    public static ResumableConnection connect(ConnectTarget target, ClientRuntime runtime, Consumer<JMSException> onFailure)
-            throws JMSException {
-        ResumableConnection link = new ResumableConnection(target, runtime, runtime.loop().acquire(), onFailure);
+    public static ResumableConnection connect(
+            ConnectTarget target, ClientRuntime runtime, Consumer<JMSException> onFailure) throws JMSException {
+        ResumableConnection link =
+                new ResumableConnection(target, runtime, runtime.loop().acquire(), onFailure);
         boolean isConnected = false;
         try {
             link.await(link.lifecycle::connect, "connect");
@@ -185,7 +192,8 @@ public final class ResumableConnection implements XaSessionTransport {
      */
     private void pollDeferredClose() {
         boolean isUsed = routes.sessions().stream()
-                .anyMatch(session -> session.isCloseDeferred() && sharedBranches().canEnd(session.branches()));
+                .anyMatch(
+                        session -> session.isCloseDeferred() && sharedBranches().canEnd(session.branches()));
         if (isUsed && !isClosed.get()) {
             loop.schedule(this::pollDeferredClose, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
         } else {

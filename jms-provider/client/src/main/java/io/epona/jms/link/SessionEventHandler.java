@@ -4,9 +4,9 @@ import io.epona.jms.receive.SessionRequestFrames;
 import io.epona.jms.send.SendWindow;
 import io.epona.jms.session.ClientFailure;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
@@ -35,7 +35,8 @@ final class SessionEventHandler {
         this.context = context;
         this.monitor = context.monitor();
         this.openRequest = openRequest;
-        this.openFrame = SessionRequestFrames.openSession(openRequest, context.number(), producerId, brokerSendTimeoutMs(context.uri()));
+        this.openFrame = SessionRequestFrames.openSession(
+                openRequest, context.number(), producerId, brokerSendTimeoutMs(context.uri()));
         this.sends = sends;
         this.requests = requests;
         this.opening = opening;
@@ -85,7 +86,8 @@ final class SessionEventHandler {
             sends.setCredit(opened.creditBytes());
             for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
                 ErrorCode code = ErrorCode.of(rejected.code());
-                String text = "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
+                String text =
+                        "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
                 sends.log().reject(rejected.sequence(), new ClientFailure(code, text));
             }
             sends.log().confirmTo(lastSequence);

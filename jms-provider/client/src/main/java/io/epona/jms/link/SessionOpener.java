@@ -80,7 +80,8 @@ final class SessionOpener {
             refused.removeIf(branches::onRefused);
             transaction.onRefused(refused);
             transaction.onResumed();
-            // A broker that has closed the session has forgotten its sequences, and would store a resend as a new message.
+            // A broker that has closed the session has forgotten its sequences, and would store a resend as a new
+            // message.
             if (!requests.isCloseSent()) {
                 sends.prepareReplay();
             }

@@ -73,7 +73,9 @@ public final class TemporaryDestinationRegistry {
             return;
         }
         PendingRequests.Request request = session()
-                .request(number -> SessionRequestFrames.deleteTemporary(number, kind, text), "delete temporary destination=" + text);
+                .request(
+                        number -> SessionRequestFrames.deleteTemporary(number, kind, text),
+                        "delete temporary destination=" + text);
         ClientFailure refusal = request.rejection();
         boolean wasDoneBefore =
                 request.isRepeated() && refusal != null && refusal.code() == ErrorCode.INVALID_DESTINATION;

@@ -108,7 +108,8 @@ public final class TransactionControl {
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(ClientFailure reason, Function<ClientFailure, JMSException> rejection) throws JMSException {
+    private void throwIfRejected(ClientFailure reason, Function<ClientFailure, JMSException> rejection)
+            throws JMSException {
         if (reason != null) {
             recoverAll();
             throw rejection.apply(reason);

@@ -293,7 +293,10 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
 
     @Override
     void encodeBody(MessageFieldWriter out) throws JMSException {
-        out.putData(content == null ? ByteArraySlice.EMPTY : new ByteArraySlice(content.byteArray(), content.wrapAdjustment(), length));
+        out.putData(
+                content == null
+                        ? ByteArraySlice.EMPTY
+                        : new ByteArraySlice(content.byteArray(), content.wrapAdjustment(), length));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.SessionContext;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
@@ -92,7 +92,9 @@ public final class AcknowledgementBatcher {
         }
         if (context.phase().isOnLink()) {
             write(sent);
-            if (isAwaited || lastSequence - requestedSequence >= CONFIRM_FRAMES || unaskedDeliveries >= CONFIRM_DELIVERIES) {
+            if (isAwaited
+                    || lastSequence - requestedSequence >= CONFIRM_FRAMES
+                    || unaskedDeliveries >= CONFIRM_DELIVERIES) {
                 requestConfirmation();
             } else {
                 requestConfirmationLater();

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
 import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 import java.util.HashMap;

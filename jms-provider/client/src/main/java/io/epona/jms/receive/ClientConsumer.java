@@ -46,12 +46,22 @@ public final class ClientConsumer {
      * @param events the session that it belongs to
      * @param table the session's table of prefetched deliveries
      */
-    ClientConsumer(int number, ConsumerEvents events, ConsumerSourceSpec source, PrefetchCredit prefetch, PrefetchSlotTable table) {
+    ClientConsumer(
+            int number,
+            ConsumerEvents events,
+            ConsumerSourceSpec source,
+            PrefetchCredit prefetch,
+            PrefetchSlotTable table) {
         this(number, events, source, prefetch, table, false);
     }
 
     private ClientConsumer(
-            int number, ConsumerEvents events, ConsumerSourceSpec source, PrefetchCredit prefetch, PrefetchSlotTable table, boolean isLoaded) {
+            int number,
+            ConsumerEvents events,
+            ConsumerSourceSpec source,
+            PrefetchCredit prefetch,
+            PrefetchSlotTable table,
+            boolean isLoaded) {
         this.number = number;
         this.events = events;
         this.source = source;

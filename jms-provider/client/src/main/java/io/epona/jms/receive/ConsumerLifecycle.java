@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
 import jakarta.jms.JMSException;
 
 /**
@@ -122,7 +122,8 @@ public final class ConsumerLifecycle {
         consumer.deliveries().dropPrefetched();
         long deliveredTo = consumer.deliveries().deliveredTo();
         PendingRequests.Request request = requests.begin(
-                number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo), () -> onClosed(consumer));
+                number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo),
+                () -> onClosed(consumer));
         consumer.closeWith(request);
         return request;
     }

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.ClientFailure;
-import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.SessionContext;
 import io.epona.protocol.UriOption;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -87,7 +87,8 @@ public final class ConsumerOpener {
         ReclaimedDeliveries.Piece piece = held.first(PIECE_COUNT);
         int priority = context.uri().option(UriOption.CONSUMER_PRIORITY);
         context.writer()
-                .write(SessionRequestFrames.openConsumer(request.number(), context.number(), consumer, priority, isResumed, piece));
+                .write(SessionRequestFrames.openConsumer(
+                        request.number(), context.number(), consumer, priority, isResumed, piece));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
             context.writer().write(SessionRequestFrames.heldMore(consumer.number(), piece));
@@ -112,7 +113,8 @@ public final class ConsumerOpener {
 
     /** Marks deliveries as possibly lost to other consumers. Call this before the open request is answered. */
     void onRefused(ClientConsumer consumer, Set<Long> deliveryIds) {
-        consumer.deliveries().markLost(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
+        consumer.deliveries()
+                .markLost(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
     }
 
     private void noteRefused(ClientConsumer consumer, long deliveryId, boolean wasAcknowledged) {
@@ -140,7 +142,8 @@ public final class ConsumerOpener {
         } else if (consumer.state() == ClientConsumer.State.CLOSED) {
             // The consumer was reopened only to reclaim its unacknowledged deliveries.
             long deliveredTo = consumer.keptTo();
-            requests.begin(number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
+            requests.begin(
+                    number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
         flow.grant(consumer);
         consumer.arrived();

@@ -22,7 +22,11 @@ public record ConsumerSourceSpec(
         boolean isLoading) {
     /** Creates the source of an ordinary consumer. */
     public ConsumerSourceSpec(
-            DestinationKind kind, String destination, String subscription, String selector, SubscriptionOptions options) {
+            DestinationKind kind,
+            String destination,
+            String subscription,
+            String selector,
+            SubscriptionOptions options) {
         this(kind, destination, subscription, selector, options, false);
     }
 
@@ -38,6 +42,7 @@ public record ConsumerSourceSpec(
 
     /** Whether the queue or subscription survives a broker restart. */
     boolean survivesRestart() {
-        return options.isDurable() || kind == DestinationKind.QUEUE && !destination.startsWith(Protocol.TEMPORARY_PREFIX);
+        return options.isDurable()
+                || kind == DestinationKind.QUEUE && !destination.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 }

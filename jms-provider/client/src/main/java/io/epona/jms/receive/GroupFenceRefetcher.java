@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.SessionContext;
 import jakarta.jms.JMSException;
 
 /**
@@ -15,7 +15,8 @@ final class GroupFenceRefetcher {
     private final PendingRequests requests;
     private final MessageGroupFence fence;
 
-    GroupFenceRefetcher(SessionContext context, SessionConsumerSet consumers, ConsumerFlowControl flow, PendingRequests requests) {
+    GroupFenceRefetcher(
+            SessionContext context, SessionConsumerSet consumers, ConsumerFlowControl flow, PendingRequests requests) {
         this.context = context;
         this.consumers = consumers;
         this.flow = flow;
@@ -36,7 +37,9 @@ final class GroupFenceRefetcher {
             if (!consumer.isClosing()) {
                 fence.beginDrain();
                 consumer.prefetch().revoke();
-                requests.begin(number -> SessionRequestFrames.look(number, consumer.number(), true), () -> onDrained(consumer));
+                requests.begin(
+                        number -> SessionRequestFrames.look(number, consumer.number(), true),
+                        () -> onDrained(consumer));
             }
         }
     }

@@ -33,7 +33,8 @@ public final class InboundDelivery {
 
     /** Moves the message into a new delivery for another consumer. */
     InboundDelivery renumbered(long newId) {
-        InboundDelivery delivery = new InboundDelivery(newId, messageNumber, deliveryCount, isPersistent, takeMessage());
+        InboundDelivery delivery =
+                new InboundDelivery(newId, messageNumber, deliveryCount, isPersistent, takeMessage());
         delivery.setGroup(isInGroup, isFirstInGroup);
         return delivery;
     }

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -71,8 +71,10 @@ public final class ServerSessionLoader {
         monitor.lock();
         try {
             int number = link.nextConsumer();
-            ServerSessionLoadRequest load = new ServerSessionLoadRequest(source, target.session(), number, Math.min(limit, Protocol.MAX_GROUP_COUNT));
-            load.askWith(requests.begin(id -> SessionRequestFrames.load(id, load), () -> onAnswered(load, target, onLoaded)));
+            ServerSessionLoadRequest load = new ServerSessionLoadRequest(
+                    source, target.session(), number, Math.min(limit, Protocol.MAX_GROUP_COUNT));
+            load.askWith(requests.begin(
+                    id -> SessionRequestFrames.load(id, load), () -> onAnswered(load, target, onLoaded)));
             monitor.awaitUninterruptibly(
                     load.request()::isComplete, SessionMonitor.Wait.unlimited("load a server session"));
             load.request().throwIfRejected();

@@ -2,9 +2,9 @@ package io.epona.jms.receive;
 
 import io.epona.jms.errors.JmsErrors;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.PendingRequests;
 import io.epona.jms.session.SessionContext;
 import io.epona.jms.session.SessionMonitor;
-import io.epona.jms.session.PendingRequests;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -158,7 +158,8 @@ public final class SessionReceiver implements ConsumerEvents {
                     }
                 });
         CloseDeadline limit = link.closeDeadline();
-        if (monitor.awaitAnswer(() -> request.isComplete() || !context.phase().isLinked() || monitor.isFailedOrClosed(), limit)) {
+        if (monitor.awaitAnswer(
+                () -> request.isComplete() || !context.phase().isLinked() || monitor.isFailedOrClosed(), limit)) {
             return;
         } else if (limit.hasRequestTimedOut()) {
             // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.

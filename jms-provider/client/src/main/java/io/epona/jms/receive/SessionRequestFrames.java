@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.BrowseEncoder;
@@ -164,19 +164,20 @@ public final class SessionRequestFrames {
     /** The cursor is read each time the frame is encoded. */
     static OutgoingFrame browse(int request, int session, BrowserSnapshot snapshot, int messages, int bytes) {
         byte[] selector = snapshot.selector().getBytes(StandardCharsets.UTF_8);
-        return new OutgoingFrame(FIXED_LENGTH + Protocol.MAX_NAME_LENGTH + selector.length, (buffer, offset, header) -> {
-            BrowseEncoder browse = new BrowseEncoder().wrapAndApplyHeader(buffer, offset, header);
-            browse.request(request)
-                    .session(session)
-                    .messages(messages)
-                    .priority((short) snapshot.priority())
-                    .bytes(bytes)
-                    .lastMessage(snapshot.lastMessage())
-                    .afterMessage(snapshot.afterMessage())
-                    .queue(snapshot.queue())
-                    .putSelector(selector, 0, selector.length);
-            return Protocol.HEADER_LENGTH + browse.encodedLength();
-        });
+        return new OutgoingFrame(
+                FIXED_LENGTH + Protocol.MAX_NAME_LENGTH + selector.length, (buffer, offset, header) -> {
+                    BrowseEncoder browse = new BrowseEncoder().wrapAndApplyHeader(buffer, offset, header);
+                    browse.request(request)
+                            .session(session)
+                            .messages(messages)
+                            .priority((short) snapshot.priority())
+                            .bytes(bytes)
+                            .lastMessage(snapshot.lastMessage())
+                            .afterMessage(snapshot.afterMessage())
+                            .queue(snapshot.queue())
+                            .putSelector(selector, 0, selector.length);
+                    return Protocol.HEADER_LENGTH + browse.encodedLength();
+                });
     }
 
     public static OutgoingFrame createTemporary(int request, DestinationKind kind, String destination) {

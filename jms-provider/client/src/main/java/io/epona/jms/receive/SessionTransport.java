@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.CloseDeadline;
 import jakarta.jms.JMSException;
 import javax.transaction.xa.XAException;
 

@@ -1,8 +1,8 @@
 package io.epona.jms.send;
 
 import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.receive.LostDelivery;
+import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.session.ClientFailure;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;

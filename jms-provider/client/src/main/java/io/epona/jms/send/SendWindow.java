@@ -5,12 +5,12 @@ import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.receive.SessionRequestFrames;
-import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ClientFailure;
-import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.SessionLinkPhase;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.SessionLinkPhase;
 import io.epona.jms.session.SessionMonitor;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -222,7 +222,8 @@ public final class SendWindow {
             creditBytes -= bytes.length();
             writer.send(context.number(), message.isTransacted(), message.sequence(), bytes, isAwaited);
         } else if (sent instanceof UnsettledEntry.Commit commit) {
-            OutgoingFrame frame = SessionRequestFrames.commit(context.number(), commit.settledBy(), commit.sendCount(), commit.ranges());
+            OutgoingFrame frame = SessionRequestFrames.commit(
+                    context.number(), commit.settledBy(), commit.sendCount(), commit.ranges());
             if (isAwaited) {
                 writer.writeAwaited(frame);
             } else {

@@ -9,7 +9,8 @@ sealed interface UnsettledEntry {
     long settledBy();
 
     /** A persistent message, or any message of a transaction, which its commit settles. */
-    record Message(long settledBy, long sequence, boolean isTransacted, ResendBufferArena.MessageCopy piece) implements UnsettledEntry {}
+    record Message(long settledBy, long sequence, boolean isTransacted, ResendBufferArena.MessageCopy piece)
+            implements UnsettledEntry {}
 
     /** The commit of a transaction. */
     record Commit(long settledBy, int sendCount, List<AckRange> ranges) implements UnsettledEntry {}

@@ -1,8 +1,8 @@
 package io.epona.jms.send;
 
 import io.epona.jms.receive.AckRange;
-import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,7 +5,8 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 
 /** The state and collaborators that all components of a session share. */
-public record SessionContext(int number, EponaUri uri, ClientFrameWriter writer, SessionMonitor monitor, SessionLinkPhase phase) {
+public record SessionContext(
+        int number, EponaUri uri, ClientFrameWriter writer, SessionMonitor monitor, SessionLinkPhase phase) {
     /** A wait for the response to a repeatable request, or for a link to send it on. */
     public SessionMonitor.Wait responseWait(String what) {
         return new SessionMonitor.Wait(

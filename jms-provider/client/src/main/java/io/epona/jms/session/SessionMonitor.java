@@ -290,8 +290,9 @@ public final class SessionMonitor {
         long remainingNs = remainingNs(startNs, wait);
         if (remainingNs <= 0) {
             long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            String problem =
-                    wait.onTimeout() == ErrorCode.SEND_TIMED_OUT ? "send timed out under backpressure: " : "no response in time: ";
+            String problem = wait.onTimeout() == ErrorCode.SEND_TIMED_OUT
+                    ? "send timed out under backpressure: "
+                    : "no response in time: ";
             throw JmsErrors.of(wait.onTimeout(), problem + wait.what().get() + " waitedMs=" + waitedMs);
         }
         return remainingNs;
@@ -301,7 +302,8 @@ public final class SessionMonitor {
         if (wait.onFailure() == null) {
             return reason.toException();
         }
-        String text = "connection ended before the response arrived: " + wait.what().get() + " reason=" + reason.text();
+        String text =
+                "connection ended before the response arrived: " + wait.what().get() + " reason=" + reason.text();
         return JmsErrors.of(wait.onFailure(), text, reason.toException());
     }
 

@@ -32,7 +32,8 @@ final class SessionBranchPart {
 
     private boolean isRollbackOnly;
 
-    SessionBranchPart(BranchXid xid, int number, BranchStart kind, long timeoutMs, PendingRequests.Request startRequest) {
+    SessionBranchPart(
+            BranchXid xid, int number, BranchStart kind, long timeoutMs, PendingRequests.Request startRequest) {
         this.xid = xid;
         this.number = number;
         this.kind = kind;

@@ -179,11 +179,14 @@ public final class SessionXaBranches {
     private void checkStart(BranchXid xid, BranchStart kind) throws XAException {
         if (work.current() != null) {
             throw XaResponse.failure(
-                    XAException.XAER_PROTO, "session is already associated with an XA branch: xid=" + work.current().xid());
+                    XAException.XAER_PROTO,
+                    "session is already associated with an XA branch: xid="
+                            + work.current().xid());
         } else if (kind == BranchStart.JOIN && shared.of(xid).isEmpty()) {
             // After a broker restart, neither process would notice that the other's part is missing.
             throw XaResponse.failure(
-                    XAException.XAER_NOTA, "cannot join an XA branch that no session of this process has started: xid=" + xid);
+                    XAException.XAER_NOTA,
+                    "cannot join an XA branch that no session of this process has started: xid=" + xid);
         } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
             int code = ended.of(xid).isEmpty() ? XAException.XAER_NOTA : XAException.XAER_PROTO;
             throw XaResponse.failure(code, "branch is not suspended: xid=" + xid);
@@ -270,7 +273,8 @@ public final class SessionXaBranches {
             if (!parts.isEmpty()) {
                 SessionMonitor monitor = context.monitor();
                 monitor.awaitUninterruptibly(
-                        () -> context.phase().isLinked() && ends.haveReachedBroker(parts, requester) || monitor.hasFailed(),
+                        () -> context.phase().isLinked() && ends.haveReachedBroker(parts, requester)
+                                || monitor.hasFailed(),
                         context.responseWait("resume branch xid=" + xid));
             }
             return context.monitor().hasFailed() ? 0 : parts.size();
@@ -292,7 +296,8 @@ public final class SessionXaBranches {
         context.monitor().lock();
         try {
             if (work.current() != null && work.current().xid().equals(xid)) {
-                throw XaResponse.failure(XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
+                throw XaResponse.failure(
+                        XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
             }
             drop(xid);
             return context.phase().is(SessionLinkPhase.Phase.REPLAYING);

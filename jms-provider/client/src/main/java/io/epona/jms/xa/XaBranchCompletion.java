@@ -134,9 +134,10 @@ final class XaBranchCompletion {
      * commit anything now.
      */
     private XaResponse queryOutcome() throws JMSException {
-        boolean isCommitted = requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;
-        boolean isCommittedInVain =
-                isCommitted && requester.requests().request(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
+        boolean isCommitted =
+                requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;
+        boolean isCommittedInVain = isCommitted
+                && requester.requests().request(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
         return isCommitted && !isCommittedInVain
                 ? new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid)
                 : new XaResponse(XAResource.XA_OK, "");

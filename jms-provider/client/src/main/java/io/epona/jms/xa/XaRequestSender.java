@@ -19,7 +19,8 @@ public final class XaRequestSender {
     private final Map<Integer, XaResponse> answers = new HashMap<>();
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
 
-    XaRequestSender(SessionContext context, SessionXaBranches.Owner owner, PendingRequests requests, XaEndRequests ends) {
+    XaRequestSender(
+            SessionContext context, SessionXaBranches.Owner owner, PendingRequests requests, XaEndRequests ends) {
         this.context = context;
         this.owner = owner;
         this.requests = requests;
@@ -31,8 +32,8 @@ public final class XaRequestSender {
         context.monitor().lock();
         try {
             owner.checkNotEnded();
-            PendingRequests.Request request =
-                    requests.beginAwaited(number -> XaRequestFrames.complete(number, context.number(), verb, xid, parts));
+            PendingRequests.Request request = requests.beginAwaited(
+                    number -> XaRequestFrames.complete(number, context.number(), verb, xid, parts));
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {

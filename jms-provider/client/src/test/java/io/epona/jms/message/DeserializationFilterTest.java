@@ -40,7 +40,8 @@ class DeserializationFilterTest {
             strings = {"com..acme", ".com", "com.", "com.a*", "com.*.Order", "***", "com acme", "a;b", "!com.acme.*"})
     void shouldRejectMalformedPatterns(String pattern) {
         IllegalArgumentException e = assertThrows(
-                IllegalArgumentException.class, () -> DeserializationFilter.standard().allowing(pattern));
+                IllegalArgumentException.class,
+                () -> DeserializationFilter.standard().allowing(pattern));
 
         assertTrue(e.getMessage().contains("class=" + pattern), e.getMessage());
     }

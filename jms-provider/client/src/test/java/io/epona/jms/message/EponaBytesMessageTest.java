@@ -126,7 +126,8 @@ class EponaBytesMessageTest {
         message.reset();
         assertEquals(1, message.getBodyLength());
         assertThrows(
-                MessageNotWriteableException.class, () -> MessageRoundTrip.received(message).writeByte((byte) 1));
+                MessageNotWriteableException.class,
+                () -> MessageRoundTrip.received(message).writeByte((byte) 1));
     }
 
     @Test
@@ -153,7 +154,8 @@ class EponaBytesMessageTest {
         assertEquals(3, message.readUnsignedByte());
         assertThrows(MessageEOFException.class, message::readBoolean);
         assertThrows(
-                MessageEOFException.class, () -> MessageRoundTrip.received(JmsMessageFactory.bytes()).readByte());
+                MessageEOFException.class,
+                () -> MessageRoundTrip.received(JmsMessageFactory.bytes()).readByte());
     }
 
     @Test
@@ -223,6 +225,8 @@ class EponaBytesMessageTest {
         EponaBytesMessage message = JmsMessageFactory.bytes();
         message.writeBytes(content);
 
-        assertArrayEquals(content, MessageRoundTrip.received(MessageRoundTrip.received(message)).getBody(byte[].class));
+        assertArrayEquals(
+                content,
+                MessageRoundTrip.received(MessageRoundTrip.received(message)).getBody(byte[].class));
     }
 }

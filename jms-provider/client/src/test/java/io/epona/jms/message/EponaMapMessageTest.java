@@ -80,7 +80,9 @@ class EponaMapMessageTest {
         assertFalse(received.itemExists("a"));
         received.setInt("b", 2);
 
-        assertEquals(List.of("b"), Collections.list(MessageRoundTrip.received(received).getMapNames()));
+        assertEquals(
+                List.of("b"),
+                Collections.list(MessageRoundTrip.received(received).getMapNames()));
     }
 
     @Test

@@ -85,7 +85,10 @@ class EponaObjectMessageTest {
             new HashMap<>(1 << 16),
         };
         for (Serializable object : objects) {
-            assertEquals(object, MessageRoundTrip.received(MessageRoundTrip.received(object(object))).getObject());
+            assertEquals(
+                    object,
+                    MessageRoundTrip.received(MessageRoundTrip.received(object(object)))
+                            .getObject());
         }
         assertEquals(
                 1,
@@ -181,7 +184,8 @@ class EponaObjectMessageTest {
                 getClass().getClassLoader(), new Class<?>[] {Serializable.class, Runnable.class}, handler);
 
         assertThrows(
-                MessageFormatException.class, () -> MessageRoundTrip.received(object(proxy)).getObject());
+                MessageFormatException.class,
+                () -> MessageRoundTrip.received(object(proxy)).getObject());
     }
 
     @Test

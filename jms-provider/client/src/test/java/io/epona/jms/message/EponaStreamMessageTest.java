@@ -69,7 +69,8 @@ class EponaStreamMessageTest {
         assertThrows(MessageNotWriteableException.class, () -> message.writeInt(1));
         assertEquals(1, message.readInt());
         assertThrows(
-                MessageNotWriteableException.class, () -> MessageRoundTrip.received(message).writeObject(null));
+                MessageNotWriteableException.class,
+                () -> MessageRoundTrip.received(message).writeObject(null));
 
         message.clearBody();
         message.writeInt(2);

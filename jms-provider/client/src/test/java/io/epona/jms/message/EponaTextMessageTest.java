@@ -81,7 +81,11 @@ class EponaTextMessageTest {
     @Test
     void shouldOfferNoBodyAsAnyType() throws JMSException {
         for (EponaMessage message : new EponaMessage[] {
-            JmsMessageFactory.text(), JmsMessageFactory.empty(), JmsMessageFactory.bytes(), JmsMessageFactory.map(), JmsMessageFactory.object()
+            JmsMessageFactory.text(),
+            JmsMessageFactory.empty(),
+            JmsMessageFactory.bytes(),
+            JmsMessageFactory.map(),
+            JmsMessageFactory.object()
         }) {
             assertNull(MessageRoundTrip.received(message).getBody(Integer.class));
             assertTrue(MessageRoundTrip.received(message).isBodyAssignableTo(Integer.class));

@@ -86,11 +86,16 @@ class ForeignMessageCopierTest {
 
     @Test
     void shouldCopyEmptyBodies() throws JMSException {
-        for (EponaMessage original :
-                List.of(JmsMessageFactory.text(), JmsMessageFactory.bytes(), JmsMessageFactory.map(), JmsMessageFactory.object(), JmsMessageFactory.empty())) {
+        for (EponaMessage original : List.of(
+                JmsMessageFactory.text(),
+                JmsMessageFactory.bytes(),
+                JmsMessageFactory.map(),
+                JmsMessageFactory.object(),
+                JmsMessageFactory.empty())) {
             assertNull(ForeignMessageCopier.copyOf(foreign(original)).getBody(Object.class));
         }
-        EponaStreamMessage stream = (EponaStreamMessage) ForeignMessageCopier.copyOf(foreign(JmsMessageFactory.stream()));
+        EponaStreamMessage stream =
+                (EponaStreamMessage) ForeignMessageCopier.copyOf(foreign(JmsMessageFactory.stream()));
         stream.reset();
         assertThrows(MessageEOFException.class, stream::readObject);
     }
@@ -123,7 +128,8 @@ class ForeignMessageCopierTest {
                 "getObjectProperty:not an identifier",
                 1);
 
-        assertThrows(JMSException.class, () -> ForeignMessageCopier.copyOf(foreign(JmsMessageFactory.empty(), overridden)));
+        assertThrows(
+                JMSException.class, () -> ForeignMessageCopier.copyOf(foreign(JmsMessageFactory.empty(), overridden)));
     }
 
     @Test

@@ -42,8 +42,11 @@ class GoldenMessageTest {
     void shouldWriteWhatTheLatestVersionWrote(String kind) throws JMSException, IOException {
         assertEquals(LATEST, MessageHeaderDecoder.SCHEMA_VERSION, "keep these files, and add some of the new version");
         assertEquals(
-                hex(golden(LATEST, kind)), hex(MessageRoundTrip.encoded(SampleMessages.all().get(kind))));
-        assertEquals(hex(golden(LATEST, kind)), hex(MessageRoundTrip.encoded(MessageRoundTrip.decoded(golden(LATEST, kind)))));
+                hex(golden(LATEST, kind)),
+                hex(MessageRoundTrip.encoded(SampleMessages.all().get(kind))));
+        assertEquals(
+                hex(golden(LATEST, kind)),
+                hex(MessageRoundTrip.encoded(MessageRoundTrip.decoded(golden(LATEST, kind)))));
     }
 
     @ParameterizedTest

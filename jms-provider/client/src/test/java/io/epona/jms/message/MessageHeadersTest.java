@@ -102,7 +102,8 @@ class MessageHeadersTest {
 
         assertArrayEquals(new byte[] {0, -1, (byte) 0xC3, 4}, received.getJMSCorrelationIDAsBytes());
         assertArrayEquals(
-                new byte[] {0, -1, (byte) 0xC3, 4}, MessageRoundTrip.received(received).getJMSCorrelationIDAsBytes());
+                new byte[] {0, -1, (byte) 0xC3, 4},
+                MessageRoundTrip.received(received).getJMSCorrelationIDAsBytes());
         sent.setJMSCorrelationID("é");
         assertArrayEquals(new byte[] {(byte) 0xC3, (byte) 0xA9}, sent.getJMSCorrelationIDAsBytes());
         sent.setJMSCorrelationIDAsBytes(null);

@@ -19,8 +19,8 @@ class MessageLimitsTest {
     private static void assertTooLong(EponaMessage message) {
         NioBuffer buffer = NioBuffer.growable(16);
 
-        JMSException refused =
-                assertThrows(ResourceAllocationException.class, () -> new JmsMessageEncoder().encode(message, buffer, 0));
+        JMSException refused = assertThrows(
+                ResourceAllocationException.class, () -> new JmsMessageEncoder().encode(message, buffer, 0));
 
         assertEquals("EPONA-2002", refused.getErrorCode());
         assertTrue(buffer.capacity() <= 2 * Protocol.MAX_MESSAGE_LENGTH, buffer.toString());

@@ -53,7 +53,9 @@ class PrefetchBufferTest {
             PrefetchBuffer waiting = consumers.get(i);
             assertEquals(
                     List.copyOf(expected.get(i)),
-                    waiting.first(Integer.MAX_VALUE).stream().map(InboundDelivery::id).toList());
+                    waiting.first(Integer.MAX_VALUE).stream()
+                            .map(InboundDelivery::id)
+                            .toList());
             waiting.keepIf(delivery -> false);
             assertNull(waiting.poll());
         }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.protocol.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -60,7 +60,8 @@ final class GlassFishServer implements ApplicationServer {
         Files.writeString(
                 commands, Files.readString(settings.configuration()).replace("7667", Integer.toString(brokerPort)));
 
-        process.start(command("", "start-domain", "--verbose", "--domaindir", ".", DOMAIN), GlassFishServer::hasStarted);
+        process.start(
+                command("", "start-domain", "--verbose", "--domaindir", ".", DOMAIN), GlassFishServer::hasStarted);
         Matcher port = ADMIN.matcher(configuration);
         if (!port.find()) {
             throw new IOException("domain has no port for its administration: file=" + file);

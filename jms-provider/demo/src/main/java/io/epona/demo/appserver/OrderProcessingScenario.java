@@ -1,9 +1,9 @@
 package io.epona.demo.appserver;
 
 import io.epona.demo.BrokerProcess;
+import io.epona.demo.ConditionPoller;
 import io.epona.demo.DirectoryTrees;
 import io.epona.demo.FreePortFinder;
-import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.WaitTimeouts;

@@ -21,6 +21,7 @@ public final class ScramDecoys {
     public ScramVerifier of(String user) {
         byte[] salt = Arrays.copyOf(ScramFunctions.hmac(secret, "salt " + user), ScramVerifier.SALT_LENGTH);
         // Nobody knows the key that has this hash.
-        return new ScramVerifier(iterations, salt, ScramFunctions.hmac(secret, "stored " + user), new byte[ScramFunctions.LENGTH]);
+        return new ScramVerifier(
+                iterations, salt, ScramFunctions.hmac(secret, "stored " + user), new byte[ScramFunctions.LENGTH]);
     }
 }

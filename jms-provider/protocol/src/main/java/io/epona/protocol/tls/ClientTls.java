@@ -45,8 +45,9 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
     /** @param trust null to request no certificate from the peer */
     static SSLContext context(TlsFiles files, ExplainingTrustVerifier trust) throws TlsException {
         try {
-            KeyManager[] keys =
-                    files.certificate() == null ? null : TlsKeyMaterial.read(files).keyManagers();
+            KeyManager[] keys = files.certificate() == null
+                    ? null
+                    : TlsKeyMaterial.read(files).keyManagers();
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust == null ? null : new TrustManager[] {trust}, null);
             return context;

@@ -126,7 +126,8 @@ public final class Transports {
      */
     public static Future<Void> connect(InetSocketAddress address, int timeoutMs, Endpoint endpoint) {
         ChannelInitializer<Channel> socket = new LinkInitializer(true, endpoint, null);
-        return connect(address, timeoutMs, endpoint.loop(), () -> new DirectWriteSocketChannel(endpoint.loop()), socket);
+        return connect(
+                address, timeoutMs, endpoint.loop(), () -> new DirectWriteSocketChannel(endpoint.loop()), socket);
     }
 
     /**
@@ -143,14 +144,17 @@ public final class Transports {
                 // Checking certificates takes long, and all connections of the process share the event loop.
                 SslHandler tls = new SslHandler(
                         engine,
-                        task -> IsolatedThreads.newThread(task, "epona-client-tls").start());
+                        task -> IsolatedThreads.newThread(task, "epona-client-tls")
+                                .start());
                 tls.setHandshakeTimeoutMillis(timeoutMs);
                 channel.pipeline()
                         .addLast(
                                 new TlsResponseCheck(),
                                 tls,
                                 new TlsHandshakeGate(
-                                        tls, new MultiplexedSocket(true, endpoint.listeners(), endpoint.budgets()), outcome));
+                                        tls,
+                                        new MultiplexedSocket(true, endpoint.listeners(), endpoint.budgets()),
+                                        outcome));
             }
         };
         // No direct writes from other threads: they would bypass the encryption.

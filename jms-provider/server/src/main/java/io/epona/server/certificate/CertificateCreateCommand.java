@@ -1,9 +1,9 @@
 package io.epona.server.certificate;
 
 import io.epona.protocol.Protocol;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

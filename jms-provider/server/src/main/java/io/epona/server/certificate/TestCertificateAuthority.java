@@ -40,7 +40,8 @@ final class TestCertificateAuthority {
     }
 
     /** Opens the CA in a directory, creating both if missing. */
-    static TestCertificateAuthority in(Path directory) throws IOException, InterruptedException, GeneralSecurityException {
+    static TestCertificateAuthority in(Path directory)
+            throws IOException, InterruptedException, GeneralSecurityException {
         TestCertificateAuthority authority = new TestCertificateAuthority(Files.createDirectories(directory));
         if (!Files.exists(authority.store)) {
             authority.withTemporaryStore(draft -> {
@@ -100,7 +101,8 @@ final class TestCertificateAuthority {
     }
 
     /** Runs an operation on a private temporary key store, which is deleted afterwards. */
-    private Path withTemporaryStore(KeyStoreOperation work) throws IOException, InterruptedException, GeneralSecurityException {
+    private Path withTemporaryStore(KeyStoreOperation work)
+            throws IOException, InterruptedException, GeneralSecurityException {
         Path own = Files.createTempDirectory(directory, "draft");
         Path draft = own.resolve("draft.p12");
         try {

@@ -4,17 +4,17 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
-import io.epona.server.LogConfigurator;
 import io.epona.server.BuildVersion;
-import io.epona.server.config.ConfigKey;
-import io.epona.server.config.ServerConfiguration;
+import io.epona.server.LogConfigurator;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ClusterNodeConfigurer;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.server.http.ManagementHttpServer;
-import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -81,7 +81,8 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         return stop.exitCode();
     }
 
-    private int runStandalone(BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+    private int runStandalone(
+            BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
             throws CommandFailedException, InterruptedException {
         EponaBroker broker = start(builder);
         BrokerShutdown stop = new BrokerShutdown(new BrokerShutdown.Running(broker::close, broker::failure), out, err);

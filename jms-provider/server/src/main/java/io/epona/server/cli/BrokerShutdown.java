@@ -1,7 +1,7 @@
 package io.epona.server.cli;
 
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,16 +1,16 @@
 package io.epona.server.cli;
 
-import io.epona.demo.FailoverDemo;
 import io.epona.demo.DemoSettings;
+import io.epona.demo.FailoverDemo;
 import io.epona.demo.appserver.ApplicationServerDemo;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.BuildVersion;
+import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -69,12 +69,11 @@ final class DemoCommand implements Callable<Integer>, VerboseCommand {
     @Option(
             names = "--server",
             paramLabel = "NAME",
-            description = "Kill a Jakarta EE server instead, whose beans write to a database and reply. Supported: wildfly.")
+            description =
+                    "Kill a Jakarta EE server instead, whose beans write to a database and reply. Supported: wildfly.")
     private String server;
 
-    @Option(
-            names = "--cluster",
-            description = "Start a three-node cluster, and kill its leader twice.")
+    @Option(names = "--cluster", description = "Start a three-node cluster, and kill its leader twice.")
     private boolean isCluster;
 
     @Option(names = "--keep", description = "Keep the data directory.")
@@ -111,7 +110,8 @@ final class DemoCommand implements Callable<Integer>, VerboseCommand {
         if (!server.equals("wildfly")) {
             throw new ParameterException(spec.commandLine(), "no such server: --server=" + server + " known=wildfly");
         }
-        try (ApplicationServerDemo demo = new ApplicationServerDemo(ApplicationServerDemoSettings.wildFly(EponaCli.class), out)) {
+        try (ApplicationServerDemo demo =
+                new ApplicationServerDemo(ApplicationServerDemoSettings.wildFly(EponaCli.class), out)) {
             return run(demo, demo::run);
         }
     }

@@ -2,10 +2,10 @@ package io.epona.server.cli;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -6,11 +6,11 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -25,8 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run",
         sortOptions = false,
-        description =
-                "Run a broker. SIGTERM or Ctrl-C shuts it down gracefully, with all confirmed data on disk.",
+        description = "Run a broker. SIGTERM or Ctrl-C shuts it down gracefully, with all confirmed data on disk.",
         versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -66,8 +65,8 @@ final class RunCommand implements Callable<Integer>, VerboseCommand {
     @Option(
             names = "--http-port",
             paramLabel = "PORT",
-            description = "Port for the console and metrics; 0 picks a free port, -1 disables it (default: " + (Protocol.DEFAULT_PORT + 1)
-                    + ").")
+            description = "Port for the console and metrics; 0 picks a free port, -1 disables it (default: "
+                    + (Protocol.DEFAULT_PORT + 1) + ").")
     private Integer httpPort;
 
     @Option(

@@ -27,6 +27,7 @@ public final class ClusterCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "missing command, expected one of: " + String.join(", ", spec.subcommands().keySet()));
+                "missing command, expected one of: "
+                        + String.join(", ", spec.subcommands().keySet()));
     }
 }

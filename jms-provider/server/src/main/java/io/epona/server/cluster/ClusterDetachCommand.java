@@ -2,11 +2,11 @@ package io.epona.server.cluster;
 
 import io.epona.cluster.NodeDetachment;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -59,9 +59,9 @@ final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
             throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.println(
-                "detached: directory=" + data + " term=" + result.head().batchId().term() + " batch="
-                        + result.head().batchId().sequence() + " appliedFromRaftLog=" + result.appliedBatches());
+        out.println("detached: directory=" + data + " term="
+                + result.head().batchId().term() + " batch="
+                + result.head().batchId().sequence() + " appliedFromRaftLog=" + result.appliedBatches());
         out.println("the Raft log is no longer needed: " + result.raftLog());
         if (!result.problem().isEmpty()) {
             out.println("! the latest messages may be missing: " + result.problem());

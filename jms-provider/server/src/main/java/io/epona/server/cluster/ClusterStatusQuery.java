@@ -4,8 +4,8 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 

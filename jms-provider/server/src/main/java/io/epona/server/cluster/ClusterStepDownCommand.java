@@ -4,10 +4,10 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -58,7 +58,8 @@ final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand 
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
         if (timeoutMs < 0) {
-            throw new CommandFailedException(CliExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);
+            throw new CommandFailedException(
+                    CliExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);
         }
         String password = options.broker().password();
         ClusterView.Member former;
@@ -66,11 +67,12 @@ final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand 
             former = ClusterStatusQuery.read(admin).self();
             admin.stepDown(former.term());
         }
-        LeadershipTransfer succession = LeadershipTransfer.await(former, () -> poll(password), Duration.ofMillis(timeoutMs))
+        LeadershipTransfer succession = LeadershipTransfer.await(
+                        former, () -> poll(password), Duration.ofMillis(timeoutMs))
                 .orElseThrow(() -> new CommandFailedException(
                         CliExitCode.INCOMPLETE,
-                        "leader stepped down, but no new leader responds; check that --url lists all nodes: node=" + former.node()
-                                + " waitedMs=" + timeoutMs,
+                        "leader stepped down, but no new leader responds; check that --url lists all nodes: node="
+                                + former.node() + " waitedMs=" + timeoutMs,
                         null));
         Optional<String> failure = succession.failure();
         if (failure.isPresent()) {

@@ -24,8 +24,8 @@ public record LeadershipTransfer(Member former, Member leader) {
     }
 
     /** Blocks until a later term has a leader; empty after the timeout or an interrupt. */
-    public static <E extends Exception> Optional<LeadershipTransfer> await(Member former, ClusterViewSupplier<E> views, Duration timeout)
-            throws E {
+    public static <E extends Exception> Optional<LeadershipTransfer> await(
+            Member former, ClusterViewSupplier<E> views, Duration timeout) throws E {
         long startNs = System.nanoTime();
         while (!Thread.currentThread().isInterrupted()) {
             Optional<Member> next =

@@ -79,9 +79,10 @@ public final class BrokerConfigurer {
             throw new IllegalArgumentException(
                     "TLS needs a certificate: another tls.* key is set, but tls.certificate is missing");
         } else if ((clients == ClientCertificates.NONE) == configuration.has(ConfigKey.TLS_TRUST)) {
-            throw new IllegalArgumentException("tls.trust lists the CAs of client certificates, and must be set together with"
-                    + " tls.clientCertificates: tls.clientCertificates=" + clients.label() + " tls.trust="
-                    + configuration.text(ConfigKey.TLS_TRUST));
+            throw new IllegalArgumentException(
+                    "tls.trust lists the CAs of client certificates, and must be set together with"
+                            + " tls.clientCertificates: tls.clientCertificates=" + clients.label() + " tls.trust="
+                            + configuration.text(ConfigKey.TLS_TRUST));
         }
         TlsFiles files = new TlsFiles(
                 path(configuration, ConfigKey.TLS_CERTIFICATE),

@@ -25,9 +25,8 @@ public final class ClusterNodeConfigurer {
     public static BrokerNode start(
             ServerConfiguration configuration, BrokerBuilder settings, Consumer<EponaBroker> onServing) {
         if (!configuration.has(ConfigKey.CLUSTER_NODE)) {
-            throw new IllegalArgumentException(
-                    "node number is missing, set cluster.node or --cluster-node: members="
-                            + configuration.text(ConfigKey.CLUSTER_MEMBERS));
+            throw new IllegalArgumentException("node number is missing, set cluster.node or --cluster-node: members="
+                    + configuration.text(ConfigKey.CLUSTER_MEMBERS));
         } else if (configuration.flag(ConfigKey.MEMORY)) {
             throw new IllegalArgumentException("a cluster node requires a data directory: memory=true");
         }
@@ -41,7 +40,8 @@ public final class ClusterNodeConfigurer {
                 configuration.number(ConfigKey.CLUSTER_LOG_LENGTH),
                 configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS),
                 network(configuration));
-        return BrokerNode.start(settings, new AeronAgreement(cluster, new ClusterSettingHashes(configuration)), onServing);
+        return BrokerNode.start(
+                settings, new AeronAgreement(cluster, new ClusterSettingHashes(configuration)), onServing);
     }
 
     /**

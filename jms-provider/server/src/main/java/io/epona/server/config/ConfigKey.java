@@ -26,11 +26,7 @@ public enum ConfigKey {
     /** Directory. */
     DATA("data", "epona-data", ConfigValueRule.path(), "data directory, created if missing"),
     /** In-memory mode. */
-    MEMORY(
-            "memory",
-            "false",
-            ConfigValueRule.flag(),
-            "keep everything in memory and ignore `data`"),
+    MEMORY("memory", "false", ConfigValueRule.flag(), "keep everything in memory and ignore `data`"),
     /** Default durability level. */
     DURABILITY(
             "durability",
@@ -38,7 +34,11 @@ public enum ConfigKey {
             ConfigValueRule.oneOf("fsync", "os", "memory"),
             "default [durability level](durability.md#levels) of sends, commits and acknowledgements"),
     /** Users. */
-    USERS("users", "", ConfigValueRule.path(), "[users file](users.md), which enables authentication; without it, all clients are accepted"),
+    USERS(
+            "users",
+            "",
+            ConfigValueRule.path(),
+            "[users file](users.md), which enables authentication; without it, all clients are accepted"),
     /** Permissions file. */
     RIGHTS(
             "rights",
@@ -53,11 +53,7 @@ public enum ConfigKey {
             "also accept anonymous clients when `users` is set; off by default. Without `users`, `true`"
                     + " confirms that open remote access is intended"),
     /** Audit log. */
-    AUDIT(
-            "audit",
-            "",
-            ConfigValueRule.path(),
-            "[audit log](rights.md#audit-log) file; by default, standard error"),
+    AUDIT("audit", "", ConfigValueRule.path(), "[audit log](rights.md#audit-log) file; by default, standard error"),
     /** Certificate. */
     TLS_CERTIFICATE(
             "tls.certificate",
@@ -68,7 +64,10 @@ public enum ConfigKey {
     TLS_KEY("tls.key", "", ConfigValueRule.path(), "private key file, if the key is not in `tls.certificate`"),
     /** Password of keys and stores. */
     TLS_PASSWORD_FILE(
-            "tls.passwordFile", "", ConfigValueRule.path(), "file whose first line is the password of encrypted keys and keystores"),
+            "tls.passwordFile",
+            "",
+            ConfigValueRule.path(),
+            "file whose first line is the password of encrypted keys and keystores"),
     /** Port for TLS. */
     TLS_PORT(
             "tls.port",
@@ -91,7 +90,10 @@ public enum ConfigKey {
             "grace period for which a disconnected client's unacknowledged messages stay reserved"),
     /** Connections. */
     MAX_CONNECTIONS(
-            "limits.connections", "10000", ConfigValueRule.number(1, 1_000_000, ""), "maximum number of client connections"),
+            "limits.connections",
+            "10000",
+            ConfigValueRule.number(1, 1_000_000, ""),
+            "maximum number of client connections"),
     /** Heap budget. */
     MAX_HEAP(
             "limits.heap",
@@ -212,10 +214,7 @@ public enum ConfigKey {
             "file whose first line is the password of the node's encrypted keys and keystores"),
     /** Trusted CAs for node certificates. */
     CLUSTER_TLS_TRUST(
-            "cluster.tls.trust",
-            "",
-            ConfigValueRule.path(),
-            "truststore: the CAs that issue node certificates"),
+            "cluster.tls.trust", "", ConfigValueRule.path(), "truststore: the CAs that issue node certificates"),
     /** Migration to TLS. */
     CLUSTER_TLS_REQUIRED(
             "cluster.tls.required",
@@ -224,11 +223,7 @@ public enum ConfigKey {
             "whether a node with a certificate rejects unencrypted traffic; `false` while migrating a cluster"
                     + " to TLS"),
     /** Creation on first use. */
-    AUTO_CREATE(
-            "destinations.autoCreate",
-            "true",
-            ConfigValueRule.flag(),
-            "create queues and topics on first use");
+    AUTO_CREATE("destinations.autoCreate", "true", ConfigValueRule.flag(), "create queues and topics on first use");
 
     private final String key;
     private final String defaultText;

@@ -2,12 +2,12 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.KeyValueFormat;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,7 +34,9 @@ final class ConnectionsCloseCommand implements Callable<Integer>, VerboseCommand
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "CONNECTION", description = "Connection ID, as shown by epona connections list and epona consumers list.")
+    @Parameters(
+            paramLabel = "CONNECTION",
+            description = "Connection ID, as shown by epona connections list and epona consumers list.")
     private String connection;
 
     @Mixin

@@ -2,8 +2,8 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.text.JsonWriter;
 import io.epona.server.text.AlignedTable;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.PrintWriter;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.epona.server.console;
 
 import io.epona.server.BuildVersion;
+import io.epona.server.http.HandlerRequest;
 import io.epona.server.http.HandlerResponse;
 import io.epona.server.http.HttpException;
-import io.epona.server.http.HandlerRequest;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.monitor.HealthFinding;
 import jakarta.jms.JMSException;
@@ -22,7 +22,9 @@ final class BrokerApi {
         overview.put("status", view.status());
         overview.put("destinations", view.destinations().size());
         overview.put("messages", view.sum("messages"));
-        overview.put("findings", HealthFinding.in(view).stream().map(HealthFinding::fields).toList());
+        overview.put(
+                "findings",
+                HealthFinding.in(view).stream().map(HealthFinding::fields).toList());
         return HandlerResponse.json(overview);
     }
 

@@ -4,9 +4,9 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cluster.LeadershipTransfer;
+import io.epona.server.http.HandlerRequest;
 import io.epona.server.http.HandlerResponse;
 import io.epona.server.http.HttpException;
-import io.epona.server.http.HandlerRequest;
 import io.epona.server.monitor.ClusterFields;
 import jakarta.jms.JMSException;
 import java.time.Duration;
@@ -34,7 +34,8 @@ final class ClusterApi {
                         former, () -> Optional.of(request.cluster()), Duration.ofMillis(LeadershipTransfer.TIMEOUT_MS))
                 .orElseThrow(() -> new HttpException(
                         HttpException.UNAVAILABLE,
-                        "leader stepped down, but no new leader is known yet: waitedMs=" + LeadershipTransfer.TIMEOUT_MS));
+                        "leader stepped down, but no new leader is known yet: waitedMs="
+                                + LeadershipTransfer.TIMEOUT_MS));
         Optional<String> failure = succession.failure();
         if (failure.isPresent()) {
             throw new HttpException(HttpException.CONFLICT, failure.get());

@@ -38,7 +38,8 @@ public final class ConsoleRoutes {
         routes.add(HttpRoute.post("/api/destinations/resume", destinations::resume, "destination"));
         routes.add(HttpRoute.post("/api/destinations/set", destinations::set, "destination", "property", "value"));
         routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpWorkload.BROWSE));
-        routes.add(HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
+        routes.add(
+                HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
         routes.add(HttpRoute.post("/api/messages/purge", messages::purge, "queue", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/move", messages::move, "queue", "target", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/return", messages::sendBack, "queue", "selector", "id")

@@ -4,10 +4,10 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.server.console.DestinationRateTracker.Row;
+import io.epona.server.http.HandlerRequest;
 import io.epona.server.http.HandlerResponse;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpLogin;
-import io.epona.server.http.HandlerRequest;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,8 +31,8 @@ final class DestinationApi {
     HandlerResponse list(HandlerRequest request) throws HttpException, JMSException {
         HttpLogin login = request.login();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
-        List<Row> found = new ArrayList<>(
-                traffic.computeIfAbsent(login, key -> new DestinationRateTracker()).read(login.admin()));
+        List<Row> found = new ArrayList<>(traffic.computeIfAbsent(login, key -> new DestinationRateTracker())
+                .read(login.admin()));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));

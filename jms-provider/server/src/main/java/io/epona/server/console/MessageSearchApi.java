@@ -1,9 +1,9 @@
 package io.epona.server.console;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.http.HandlerRequest;
 import io.epona.server.http.HandlerResponse;
 import io.epona.server.http.HttpException;
-import io.epona.server.http.HandlerRequest;
 import io.epona.server.message.HistorySearchArgument;
 import jakarta.jms.JMSException;
 import java.time.InstantSource;

@@ -3,9 +3,9 @@ package io.epona.server.console;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.text.Beginning;
+import io.epona.server.http.HandlerRequest;
 import io.epona.server.http.HandlerResponse;
 import io.epona.server.http.HttpException;
-import io.epona.server.http.HandlerRequest;
 import io.epona.server.subscription.DurableSubscriptionRequest;
 import io.epona.server.text.DueTimeParser;
 import jakarta.jms.Connection;
@@ -27,7 +27,8 @@ final class SchedulingApi {
         String queue = request.require("queue");
         Instant due;
         try {
-            due = DueTimeParser.parse(request.require("to"), InstantSource.system().instant());
+            due = DueTimeParser.parse(
+                    request.require("to"), InstantSource.system().instant());
         } catch (IllegalArgumentException e) {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }

@@ -29,6 +29,7 @@ public final class DestinationsCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "missing command, expected one of: list, create, set, pause, resume, delete, stats");
+                spec.commandLine(),
+                "missing command, expected one of: list, create, set, pause, resume, delete, stats");
     }
 }

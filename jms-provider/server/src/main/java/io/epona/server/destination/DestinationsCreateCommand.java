@@ -2,11 +2,11 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         sortOptions = false,
-        description = "Create queues and topics. An existing destination is unchanged, except for the given properties.",
+        description =
+                "Create queues and topics. An existing destination is unchanged, except for the given properties.",
         versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created, or already present", "1:failed", "2:usage error"})

@@ -2,13 +2,13 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.KeyValueFormat;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,11 +32,7 @@ import picocli.CommandLine.Spec;
         },
         versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:deleted",
-            "1:failed, in use, or no such destination",
-            "2:usage error"
-        })
+        exitCodeList = {"0:deleted", "1:failed, in use, or no such destination", "2:usage error"})
 final class DestinationsDeleteCommand implements Callable<Integer>, VerboseCommand {
     @Spec
     private CommandSpec spec;

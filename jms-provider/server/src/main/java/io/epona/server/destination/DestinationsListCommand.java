@@ -2,12 +2,12 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.JsonWriter;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.AlignedTable;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,11 +2,11 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -21,11 +21,7 @@ import picocli.CommandLine.Parameters;
         description = "Resume the producers and consumers of a paused queue or topic.",
         versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:resumed",
-            "1:failed, or no such destination",
-            "2:usage error"
-        })
+        exitCodeList = {"0:resumed", "1:failed, or no such destination", "2:usage error"})
 final class DestinationsResumeCommand implements Callable<Integer>, VerboseCommand {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;

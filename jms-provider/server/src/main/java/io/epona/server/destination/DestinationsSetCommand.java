@@ -2,10 +2,10 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
@@ -64,7 +64,8 @@ final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand 
             changes.put(key, null);
         }
         if (changes.isEmpty()) {
-            throw new CommandFailedException(CliExitCode.USAGE, "nothing to change: key=value or --unset is needed", null);
+            throw new CommandFailedException(
+                    CliExitCode.USAGE, "nothing to change: key=value or --unset is needed", null);
         }
         try (EponaAdmin admin = options.connect()) {
             PropertyArguments.set(admin, destination, false, changes);

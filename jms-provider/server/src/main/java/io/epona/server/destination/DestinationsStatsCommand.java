@@ -5,13 +5,13 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.KeyValueFormat;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,7 +53,8 @@ final class DestinationsStatsCommand implements Callable<Integer>, VerboseComman
             boolean isTopic = DestinationUris.isTopic(destination);
             DestinationInfo info = isTopic ? admin.topic(name) : admin.queue(name);
             if (info == null) {
-                throw new CommandFailedException(CliExitCode.FAILED, "no such destination: destination=" + destination, null);
+                throw new CommandFailedException(
+                        CliExitCode.FAILED, "no such destination: destination=" + destination, null);
             }
             List<SubscriptionInfo> subscriptions = isTopic ? admin.subscriptions(name) : List.of();
             Map<String, Object> fields = DestinationFields.of(info);

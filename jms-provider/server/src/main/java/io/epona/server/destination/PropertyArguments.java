@@ -2,9 +2,9 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,8 @@ final class PropertyArguments {
         for (String argument : arguments) {
             int at = argument.indexOf('=');
             if (at < 1) {
-                throw new CommandFailedException(CliExitCode.USAGE, "property must be key=value: property=" + argument, null);
+                throw new CommandFailedException(
+                        CliExitCode.USAGE, "property must be key=value: property=" + argument, null);
             }
             String key = argument.substring(0, at);
             if (properties.put(key, argument.substring(at + 1)) != null) {

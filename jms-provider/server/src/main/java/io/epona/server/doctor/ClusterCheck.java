@@ -8,9 +8,9 @@ import io.epona.cluster.net.UdpProbe;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
+import io.epona.server.config.ClusterNodeConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.config.ClusterNodeConfigurer;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,7 +57,8 @@ final class ClusterCheck {
                 }
             }
         } catch (IllegalArgumentException | TlsException e) {
-            report.addFinding(CLUSTER, "settings are invalid: " + CommandErrorReporter.cause(e), "correct the cluster settings");
+            report.addFinding(
+                    CLUSTER, "settings are invalid: " + CommandErrorReporter.cause(e), "correct the cluster settings");
         }
         checkBuffer("rmem_max");
         checkBuffer("wmem_max");

@@ -38,7 +38,8 @@ final class DiskCheck {
             long free = disk.usableSpace();
             report.addFact("diskFreeBytes", free);
             if (free < MIN_FREE_SEGMENTS * segmentLength) {
-                report.addFinding(DISK, "is nearly full: directory=" + directory + " freeBytes=" + free, "free up disk space");
+                report.addFinding(
+                        DISK, "is nearly full: directory=" + directory + " freeBytes=" + free, "free up disk space");
             }
             if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
                 report.addFinding(
@@ -72,8 +73,8 @@ final class DiskCheck {
     }
 
     private static void checkSync(FileSystemDirectory disk, String type, DoctorReport report) throws IOException {
-        long syncNs =
-                FsyncLatencyProbe.measure(disk, "doctor-" + ProcessHandle.current().pid() + ".tmp");
+        long syncNs = FsyncLatencyProbe.measure(
+                disk, "doctor-" + ProcessHandle.current().pid() + ".tmp");
         report.addFact("syncNs", syncNs);
         String warning = FsyncLatencyProbe.warning(DurabilityLevel.FSYNC, syncNs, type);
         if (warning != null) {

@@ -2,18 +2,18 @@ package io.epona.server.doctor;
 
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
+import io.epona.server.config.BrokerWorkingDirectory;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.config.BrokerWorkingDirectory;
 import io.epona.server.journal.JournalHealth;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.JsonWriter;
 import io.epona.server.text.AlignedTable;
+import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -42,12 +42,7 @@ import picocli.CommandLine.Spec;
         },
         versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:no problems found",
-            "1:failed; see standard error",
-            "2:usage error",
-            "4:problems found"
-        })
+        exitCodeList = {"0:no problems found", "1:failed; see standard error", "2:usage error", "4:problems found"})
 public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
     /** The clock skew to tolerate between synchronized machines. */
     private static final Duration CLOCK_SKEW_TOLERANCE = Duration.ofSeconds(5);
@@ -105,7 +100,10 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
             }
             examine(configuration.override(ConfigKey.DATA, data), now);
         } catch (ConfigException e) {
-            report.addFinding("settings", "are invalid: " + CommandErrorReporter.cause(e), "correct them and run this command again");
+            report.addFinding(
+                    "settings",
+                    "are invalid: " + CommandErrorReporter.cause(e),
+                    "correct them and run this command again");
         }
         print(spec.commandLine().getOut());
         return report.findings().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
@@ -155,7 +153,9 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
             }
         } catch (IOException | JournalOpenException e) {
             report.addFinding(
-                    JOURNAL, "cannot be read: " + CommandErrorReporter.rootCause(e), "run epona journal verify " + journal);
+                    JOURNAL,
+                    "cannot be read: " + CommandErrorReporter.rootCause(e),
+                    "run epona journal verify " + journal);
         }
     }
 
@@ -164,9 +164,7 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
             Map<String, Object> fields = new LinkedHashMap<>(report.facts());
             fields.put(
                     "findings",
-                    report.findings().stream()
-                            .map(finding -> finding.fields())
-                            .toList());
+                    report.findings().stream().map(finding -> finding.fields()).toList());
             out.println(JsonWriter.of(fields));
         } else {
             AlignedTable table = new AlignedTable("SEEN", "");

@@ -4,9 +4,9 @@ import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
+import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -64,7 +64,8 @@ final class SettingsCheck {
                 PermissionRules.read(Path.of(configuration.text(ConfigKey.RIGHTS)));
             }
         } catch (IOException | IllegalArgumentException e) {
-            report.addFinding(USERS, "or permissions file cannot be read: " + CommandErrorReporter.cause(e), "correct the file");
+            report.addFinding(
+                    USERS, "or permissions file cannot be read: " + CommandErrorReporter.cause(e), "correct the file");
         }
     }
 

@@ -96,7 +96,8 @@ final class SystemCheck {
         report.addFact("memoryAvailableBytes", available);
         report.addFact("heapLimitBytes", heap);
         if (available != null && available < MIN_AVAILABLE_MEMORY) {
-            report.addFinding(MEMORY, "is nearly exhausted: availableBytes=" + available, "check which processes use it");
+            report.addFinding(
+                    MEMORY, "is nearly exhausted: availableBytes=" + available, "check which processes use it");
         }
         Long limit = null;
         long killed = 0;

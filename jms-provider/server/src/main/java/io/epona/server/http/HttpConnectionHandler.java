@@ -174,7 +174,8 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOGGER.debug("closing HTTP connection: peer={} cause={}", context.channel().remoteAddress(), cause.toString());
+        LOGGER.debug(
+                "closing HTTP connection: peer={} cause={}", context.channel().remoteAddress(), cause.toString());
         context.close();
     }
 }

@@ -9,7 +9,8 @@ import java.util.List;
  * @param workload selects the thread pool that runs the handler
  * @param parameters the accepted query parameters; not used for GET, which ignores unknown ones
  */
-public record HttpRoute(String method, String path, HttpRequestHandler handler, HttpWorkload workload, List<String> parameters) {
+public record HttpRoute(
+        String method, String path, HttpRequestHandler handler, HttpWorkload workload, List<String> parameters) {
     public HttpRoute(String method, String path, HttpRequestHandler handler) {
         this(method, path, handler, HttpWorkload.GENERAL);
     }

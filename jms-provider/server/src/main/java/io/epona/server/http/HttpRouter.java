@@ -38,8 +38,8 @@ final class HttpRouter implements AutoCloseable {
 
     /** The pool that must run {@link #respond} for a request. Does not block. */
     HttpHandlerPool pool(HttpRequest request) {
-        HttpRoute route =
-                routes.getOrDefault(HandlerRequest.pathOf(request.uri()), Map.of()).get(method(request));
+        HttpRoute route = routes.getOrDefault(HandlerRequest.pathOf(request.uri()), Map.of())
+                .get(method(request));
         return pools.get(route == null ? HttpWorkload.GENERAL : route.workload());
     }
 

@@ -9,9 +9,9 @@ import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
+import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.config.BrokerConfigurer;
 import io.epona.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
@@ -74,7 +74,8 @@ public final class ManagementHttpServer implements AutoCloseable {
     private final long socketLimit = socketLimit();
     private Channel server;
 
-    private ManagementHttpServer(ServerConfiguration configuration, boolean isLocal, SSLContext tls, List<HttpRoute> more, long timeoutMs) {
+    private ManagementHttpServer(
+            ServerConfiguration configuration, boolean isLocal, SSLContext tls, List<HttpRoute> more, long timeoutMs) {
         this.host = configuration.text(ConfigKey.HTTP_HOST);
         this.timeoutMs = timeoutMs;
         this.tls = tls;
@@ -96,11 +97,13 @@ public final class ManagementHttpServer implements AutoCloseable {
      * @param more routes in addition to the health probes and metrics
      * @throws IOException if the port cannot be bound
      */
-    public static ManagementHttpServer open(ServerConfiguration configuration, List<HttpRoute> more) throws IOException {
+    public static ManagementHttpServer open(ServerConfiguration configuration, List<HttpRoute> more)
+            throws IOException {
         return open(configuration, more, TIMEOUT_MS);
     }
 
-    static ManagementHttpServer open(ServerConfiguration configuration, List<HttpRoute> more, long timeoutMs) throws IOException {
+    static ManagementHttpServer open(ServerConfiguration configuration, List<HttpRoute> more, long timeoutMs)
+            throws IOException {
         String host = configuration.text(ConfigKey.HTTP_HOST);
         InetSocketAddress address = new InetSocketAddress(host, 0);
         if (address.isUnresolved()) {
@@ -112,8 +115,8 @@ public final class ManagementHttpServer implements AutoCloseable {
             throw new IOException(
                     "HTTP on a non-loopback address requires users and tls.certificate: http.host=" + host);
         }
-        ManagementHttpServer port =
-                new ManagementHttpServer(configuration, isLocal, tls.isEmpty() ? null : context(tls.get()), more, timeoutMs);
+        ManagementHttpServer port = new ManagementHttpServer(
+                configuration, isLocal, tls.isEmpty() ? null : context(tls.get()), more, timeoutMs);
         boolean isOpen = false;
         try {
             port.bind(configuration);
@@ -250,7 +253,8 @@ public final class ManagementHttpServer implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS).awaitUninterruptibly(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS)) {
+        if (!loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS)
+                .awaitUninterruptibly(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS)) {
             WaitTimeouts.warn("httpEventLoopExit", TimeUnit.SECONDS.toMillis(SHUTDOWN_TIMEOUT_S));
         }
         router.close();

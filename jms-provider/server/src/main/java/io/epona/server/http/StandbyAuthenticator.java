@@ -37,13 +37,23 @@ final class StandbyAuthenticator {
         }
         User user = authenticate(users, new Caller(address, credentials));
         if (!users.isMonitor(user)) {
-            String reason = users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER).describe();
+            String reason = users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER)
+                    .describe();
             String right = Permission.ADMINISTER.label();
-            AuditLog.log("refused", user.name(), address, "right", right, "destination", PermissionScope.BROKER, "reason", reason);
+            AuditLog.log(
+                    "refused",
+                    user.name(),
+                    address,
+                    "right",
+                    right,
+                    "destination",
+                    PermissionScope.BROKER,
+                    "reason",
+                    reason);
             throw new HttpException(
                     HttpException.FORBIDDEN,
-                    "not allowed: user=" + user.name() + " right=" + right + " destination=" + PermissionScope.BROKER + " "
-                            + reason);
+                    "not allowed: user=" + user.name() + " right=" + right + " destination=" + PermissionScope.BROKER
+                            + " " + reason);
         }
     }
 

@@ -79,15 +79,15 @@ final class DamagedJournalRegion {
         lines.add("  neighbouring messages: lastBefore=" + lastNumberBefore + " firstBehind="
                 + (firstNumberAfter == 0 ? "none" : firstNumberAfter));
         for (LostRecord record : lost) {
-            lines.add((record.isIntact() ? "  intact, but lost with its group: " : "  damaged record, apparent content: ")
-                    + KeyValueFormat.of(record.fields(content)));
+            lines.add(
+                    (record.isIntact() ? "  intact, but lost with its group: " : "  damaged record, apparent content: ")
+                            + KeyValueFormat.of(record.fields(content)));
         }
         if (lostCount > lost.size()) {
             lines.add("  and " + (lostCount - lost.size()) + " more records");
         }
         if (isUnknown) {
-            lines.add(
-                    "  content is unknown: messages may be lost, and removed messages may reappear");
+            lines.add("  content is unknown: messages may be lost, and removed messages may reappear");
         }
         return lines;
     }

@@ -3,9 +3,9 @@ package io.epona.server.journal;
 import io.epona.broker.offline.BadMessageException;
 import io.epona.broker.offline.MessageImportEncoder;
 import io.epona.journal.JournalFailedException;
-import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.MessageProgressMeter;
 import jakarta.jms.JMSException;
@@ -42,7 +42,8 @@ final class ExportFileImporter {
         try {
             source.readHeader();
         } catch (MalformedImportLineException e) {
-            throw new CommandFailedException(CliExitCode.FAILED, "nothing was imported: line=1 cause=" + e.getMessage(), e);
+            throw new CommandFailedException(
+                    CliExitCode.FAILED, "nothing was imported: line=1 cause=" + e.getMessage(), e);
         }
     }
 
@@ -54,7 +55,11 @@ final class ExportFileImporter {
         try (newTarget) {
             addAll();
             newTarget.confirm();
-        } catch (MalformedImportLineException | BadMessageException | IOException | JMSException | JournalFailedException e) {
+        } catch (MalformedImportLineException
+                | BadMessageException
+                | IOException
+                | JMSException
+                | JournalFailedException e) {
             failure = e;
         } finally {
             interruption.disarm();
@@ -108,7 +113,8 @@ final class ExportFileImporter {
     String problem() {
         boolean isBadLine = failure instanceof MalformedImportLineException || failure instanceof BadMessageException;
         return (isBadLine ? "import stopped at an invalid line: line=" : "import is incomplete: nearLine=")
-                + source.lineNumber() + " imported=" + target.confirmedCount() + " cause=" + CommandErrorReporter.cause(failure);
+                + source.lineNumber() + " imported=" + target.confirmedCount() + " cause="
+                + CommandErrorReporter.cause(failure);
     }
 
     /** Returns warnings about ignored fields and skipped messages. */

@@ -49,7 +49,8 @@ final class ExportFileReader implements Closeable {
     void readHeader() throws IOException, MalformedImportLineException {
         Map<String, Object> header = next();
         if (header == null || !"messages".equals(header.get("epona")) || !(header.get("version") instanceof Long)) {
-            throw new MalformedImportLineException("input is not an export, expected the header " + JsonWriter.of(JournalExport.HEADER));
+            throw new MalformedImportLineException(
+                    "input is not an export, expected the header " + JsonWriter.of(JournalExport.HEADER));
         }
         long version = (Long) header.get("version");
         if (version != JournalExport.VERSION) {

@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
 import io.epona.server.TypoCorrection;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +36,9 @@ final class ExportFilterOptions {
                         .map(name -> "; did you mean " + name + "?")
                         .orElse("");
                 throw new CommandFailedException(
-                        CliExitCode.FAILED, "destination is not in the journal: destination=" + destination + hint, null);
+                        CliExitCode.FAILED,
+                        "destination is not in the journal: destination=" + destination + hint,
+                        null);
             }
         }
     }

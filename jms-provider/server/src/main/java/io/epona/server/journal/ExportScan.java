@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectDescription;
 import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.QueueContentSummary;
 import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.journal.JournalDamage;
@@ -63,8 +63,9 @@ final class ExportScan implements JournalVisitor {
         all.addAll(damages);
         all.stream()
                 .limit(SHOWN_LIMIT)
-                .forEach(damage -> err.println(
-                        "damaged: " + KeyValueFormat.of(JournalReportFormat.of(JournalReportFormat.named(damage, journal.missing())))));
+                .forEach(damage -> err.println("damaged: "
+                        + KeyValueFormat.of(
+                                JournalReportFormat.of(JournalReportFormat.named(damage, journal.missing())))));
         if (!all.isEmpty()) {
             err.println("damaged: places=" + all.size()
                     + "; the export may lack messages, or include removed ones;"
@@ -76,8 +77,9 @@ final class ExportScan implements JournalVisitor {
         }
         for (QueueContentSummary queue : content.queues()) {
             if (!queue.isNamed() && queue.liveCount() > 0) {
-                err.println("queue or subscription has no name in the journal; its messages are exported as sent: index="
-                        + content.nameOf(queue.queue()) + " messages=" + queue.liveCount());
+                err.println(
+                        "queue or subscription has no name in the journal; its messages are exported as sent: index="
+                                + content.nameOf(queue.queue()) + " messages=" + queue.liveCount());
             }
         }
         if (JournalReportFormat.isTorn(end)) {

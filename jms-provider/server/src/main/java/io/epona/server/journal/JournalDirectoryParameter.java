@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;

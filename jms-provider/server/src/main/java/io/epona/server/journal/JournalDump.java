@@ -7,8 +7,8 @@ import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.RecordView;
-import io.epona.server.text.KeyValueFormat;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -104,8 +104,8 @@ final class JournalDump implements JournalVisitor {
     @Override
     public void onLost(RecordView view, boolean isIntact) {
         if (isSelected(view, EffectReader.typeName(view))) {
-            err.println("lost record: position=" + view.position() + " type=" + EffectReader.typeName(view)
-                    + " intact=" + isIntact);
+            err.println("lost record: position=" + view.position() + " type=" + EffectReader.typeName(view) + " intact="
+                    + isIntact);
         }
     }
 }

@@ -6,12 +6,12 @@ import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.TypoCorrection;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -44,11 +44,7 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
     @Mixin
     private JournalToolOptions source;
 
-    @Option(
-            names = "--from",
-            paramLabel = "POSITION",
-            defaultValue = "0",
-            description = "Start position, inclusive.")
+    @Option(names = "--from", paramLabel = "POSITION", defaultValue = "0", description = "Start position, inclusive.")
     private long from;
 
     @Option(names = "--to", paramLabel = "POSITION", description = "End position, exclusive.")

@@ -1,13 +1,13 @@
 package io.epona.server.journal;
 
+import io.epona.broker.inspect.IntactGroupReader;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.OfflineMessageReader;
 import io.epona.broker.inspect.QueueContentSummary;
-import io.epona.broker.inspect.IntactGroupReader;
 import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.journal.JournalOpenException;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.text.JsonWriter;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
@@ -92,8 +92,8 @@ final class JournalExport {
                 selection.check(destinations(scan.content()).keySet());
                 progress.start();
             }
-            try (OfflineMessageReader fetch =
-                    new OfflineMessageReader(journal.directory(), journal.inspection().segments())) {
+            try (OfflineMessageReader fetch = new OfflineMessageReader(
+                    journal.directory(), journal.inspection().segments())) {
                 return print(scan.content(), fetch);
             }
         }
@@ -129,7 +129,11 @@ final class JournalExport {
         return true;
     }
 
-    private boolean print(String destination, List<QueueContentSummary> queues, JournalContentSummary content, OfflineMessageReader fetch)
+    private boolean print(
+            String destination,
+            List<QueueContentSummary> queues,
+            JournalContentSummary content,
+            OfflineMessageReader fetch)
             throws IOException {
         for (long number : numbers(queues)) {
             if (number > lastNumber) {
@@ -139,8 +143,7 @@ final class JournalExport {
                 }
                 if (message.isEmpty()) {
                     // An import would give it a new checksum, and so hide the damage.
-                    err.println("message skipped, checksum mismatch: destination=" + destination + " number="
-                            + number);
+                    err.println("message skipped, checksum mismatch: destination=" + destination + " number=" + number);
                     isComplete = false;
                 } else {
                     printLine(line(destination, queues, number, message));
@@ -175,7 +178,8 @@ final class JournalExport {
                     "subscriptions",
                     queues.stream()
                             .filter(queue -> queue.isNamed() && queue.isLive(number))
-                            .sorted(Comparator.comparing(QueueContentSummary::clientId).thenComparing(QueueContentSummary::name))
+                            .sorted(Comparator.comparing(QueueContentSummary::clientId)
+                                    .thenComparing(QueueContentSummary::name))
                             .map(queue -> subscription(queue, number))
                             .toList());
         } else {

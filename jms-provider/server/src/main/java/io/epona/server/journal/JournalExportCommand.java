@@ -2,12 +2,12 @@ package io.epona.server.journal;
 
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

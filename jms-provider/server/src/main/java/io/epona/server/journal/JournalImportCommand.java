@@ -1,15 +1,15 @@
 package io.epona.server.journal;
 
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.KeyValueFormat;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import io.epona.server.text.MessageBodySource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -67,9 +67,7 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
     private LogOptions log;
 
     private static final class ImportTargetOptions {
-        @Parameters(
-                paramLabel = "DIR",
-                description = "Data directory of a stopped broker; created if missing.")
+        @Parameters(paramLabel = "DIR", description = "Data directory of a stopped broker; created if missing.")
         private Path directory;
 
         @Option(names = "--url", paramLabel = "URL", description = "Send the messages to this running broker instead.")
@@ -90,7 +88,8 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
         PrintWriter err = spec.commandLine().getErr();
         // Open the source first, so that a missing file does not leave a new journal behind.
         try (ExportFileReader source = source()) {
-            ExportFileImporter messages = new ExportFileImporter(source, fromLine, new MessageProgressMeter(err, "imported"));
+            ExportFileImporter messages =
+                    new ExportFileImporter(source, fromLine, new MessageProgressMeter(err, "imported"));
             messages.readHeader();
             boolean isDone = importTo(messages);
             messages.warnings().forEach(err::println);

@@ -1,14 +1,14 @@
 package io.epona.server.journal;
 
 import io.epona.broker.offline.BadMessageException;
-import io.epona.broker.offline.OfflineMessageImporter;
 import io.epona.broker.offline.ImportedMessage;
+import io.epona.broker.offline.OfflineMessageImporter;
 import io.epona.broker.replica.ResyncFile;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

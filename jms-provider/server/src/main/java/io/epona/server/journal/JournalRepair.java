@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
 import io.epona.broker.inspect.IntactGroupReader;
-import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.broker.offline.DamageTolerantJournal;
+import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.broker.recovery.OfflineAudit;
 import io.epona.journal.JournalDamage;
 import io.epona.journal.JournalEnd;
@@ -10,8 +10,8 @@ import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.disk.DurableFileOperations;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -170,7 +170,8 @@ final class JournalRepair {
     }
 
     private void copy(IntactGroupReader groups, JournalScanProgress copying) throws IOException, JournalOpenException {
-        try (JournalRepairCopier copy = new JournalRepairCopier(target.resolve(UNFINISHED), verification.content(), copying::at)) {
+        try (JournalRepairCopier copy =
+                new JournalRepairCopier(target.resolve(UNFINISHED), verification.content(), copying::at)) {
             copy.restoreNames();
             AtomicBoolean isBegun = new AtomicBoolean();
             groups.read(() -> {

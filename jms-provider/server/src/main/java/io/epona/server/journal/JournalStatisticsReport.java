@@ -23,7 +23,8 @@ final class JournalStatisticsReport {
     private final JournalEnd end;
     private final Optional<JournalCheckpoint> checkpoint;
 
-    JournalStatisticsReport(JournalInspection inspection, JournalStatistics statistics, JournalEnd end) throws IOException {
+    JournalStatisticsReport(JournalInspection inspection, JournalStatistics statistics, JournalEnd end)
+            throws IOException {
         this.inspection = inspection;
         checkpoint = inspection.checkpoint();
         this.statistics = statistics;
@@ -106,10 +107,7 @@ final class JournalStatisticsReport {
             add(lines, "in doubt   %,d prepared transactions", content.inDoubtCount());
         }
         if (content.unknownCount() > 0) {
-            add(
-                    lines,
-                    "unknown    %,d records from a newer version, counted by type only",
-                    content.unknownCount());
+            add(lines, "unknown    %,d records from a newer version, counted by type only", content.unknownCount());
         }
         if (JournalReportFormat.isTorn(end)) {
             lines.add(JournalReportFormat.tornTail(end, inspection));

@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectDescription;
 import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.store.EffectsFormat;
 import io.epona.broker.store.MessageRecord;
 import io.epona.journal.JournalDamage;

@@ -9,13 +9,13 @@ import io.epona.journal.JournalEnd;
 import io.epona.journal.JournalInspection;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,7 +77,8 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
             printUnreadable(e, out);
             return CliExitCode.FAILED;
         }
-        JournalScanProgress progress = new JournalScanProgress(spec.commandLine().getErr(), inspection);
+        JournalScanProgress progress =
+                new JournalScanProgress(spec.commandLine().getErr(), inspection);
         IntactGroupReader groups = new IntactGroupReader(inspection);
         JournalVerification verification = groups.read(() -> new JournalVerification(progress));
         JournalEnd end = groups.end();

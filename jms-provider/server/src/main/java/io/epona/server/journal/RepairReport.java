@@ -82,9 +82,8 @@ final class RepairReport {
         }
         lines.add((repair.isDamaged() ? "REPAIRED: " : "COPIED: ") + KeyValueFormat.of(counts()) + " copy=" + target);
         if (isSomethingUnknown()) {
-            lines.add(
-                    "more messages may be lost, and removed messages may have reappeared, because the content of a"
-                            + " damaged region is unknown");
+            lines.add("more messages may be lost, and removed messages may have reappeared, because the content of a"
+                    + " damaged region is unknown");
         }
         return lines;
     }

@@ -1,7 +1,7 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -20,7 +20,8 @@ final class DelayedMessageOptions {
     String selector() throws CommandFailedException {
         String selector = selection.selector();
         if (id != null && !selector.isEmpty() || isAll && (id != null || !selector.isEmpty())) {
-            throw new CommandFailedException(CliExitCode.USAGE, "--id, --selector and --all are mutually exclusive", null);
+            throw new CommandFailedException(
+                    CliExitCode.USAGE, "--id, --selector and --all are mutually exclusive", null);
         } else if (id != null) {
             return "JMSMessageID = '" + id.replace("'", "''") + "'";
         } else if (selector.isEmpty() && !isAll) {

@@ -1,8 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import picocli.CommandLine.Option;
 
 /** The options that select messages of a queue. */

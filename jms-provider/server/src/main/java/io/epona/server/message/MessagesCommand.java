@@ -10,8 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "messages",
         sortOptions = false,
-        description =
-                "Browse, purge, move, reschedule, search, trace and replay the messages of a running broker.",
+        description = "Browse, purge, move, reschedule, search, trace and replay the messages of a running broker.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = CliVersionProvider.class,
         subcommands = {

@@ -3,10 +3,10 @@ package io.epona.server.message;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -41,7 +41,15 @@ final class MessagesDelayedCommand implements Callable<Integer>, VerboseCommand 
         AdminOptions.queueName(queue);
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new ReportPrinter("delayedMessages", queue, HEADINGS, "messageId", "dueMs", "timestampMs", "deliveries", "bytes")
+            new ReportPrinter(
+                            "delayedMessages",
+                            queue,
+                            HEADINGS,
+                            "messageId",
+                            "dueMs",
+                            "timestampMs",
+                            "deliveries",
+                            "bytes")
                     .print(admin, options);
         }
         return CliExitCode.OK;

@@ -3,10 +3,10 @@ package io.epona.server.message;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -52,11 +52,7 @@ final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
             description = "Match a string or numeric property; may be repeated.")
     private Map<String, String> properties = Map.of();
 
-    @Option(
-            names = "--selector",
-            paramLabel = "SELECTOR",
-            defaultValue = "",
-            description = "JMS message selector.")
+    @Option(names = "--selector", paramLabel = "SELECTOR", defaultValue = "", description = "JMS message selector.")
     private String selector;
 
     @Option(
@@ -82,7 +78,15 @@ final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
         String about = reportArgument();
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new ReportPrinter(HistorySearchArgument.REPORT, about, HEADINGS, "messageId", "destination", "cameMs", "state", "bytes")
+            new ReportPrinter(
+                            HistorySearchArgument.REPORT,
+                            about,
+                            HEADINGS,
+                            "messageId",
+                            "destination",
+                            "cameMs",
+                            "state",
+                            "bytes")
                     .print(admin, options);
         }
         return CliExitCode.OK;

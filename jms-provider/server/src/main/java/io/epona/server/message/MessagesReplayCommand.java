@@ -5,12 +5,12 @@ import io.epona.jms.admin.NamedReplay;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -88,7 +88,8 @@ final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         Replay wanted = parseReplay(InstantSource.system().instant());
         options.applyLogging();
-        MessageProgressMeter progress = new MessageProgressMeter(spec.commandLine().getErr(), "replayed");
+        MessageProgressMeter progress =
+                new MessageProgressMeter(spec.commandLine().getErr(), "replayed");
         try (EponaAdmin admin = options.connect()) {
             // Name the replay by the times as typed: a relative time resolves differently on each run.
             NamedReplay named = admin.namedReplay("--from " + from + " --to " + to, wanted);

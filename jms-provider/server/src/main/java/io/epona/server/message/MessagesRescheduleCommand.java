@@ -1,10 +1,10 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.DueTimeParser;
 import jakarta.jms.JMSException;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.epona.server.message;
 
 import io.epona.protocol.WaitTimeouts;
-import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -77,7 +77,8 @@ final class ReceiveAndPrintLoop {
     private void receive(MessageConsumer consumer) throws JMSException, CommandFailedException {
         long idleSinceNs = System.nanoTime();
         while (!isStopped && count < countLimit) {
-            Message message = unacknowledgedCount > 0 ? consumer.receiveNoWait() : consumer.receive(Math.min(POLL_MS, timeoutMs));
+            Message message =
+                    unacknowledgedCount > 0 ? consumer.receiveNoWait() : consumer.receive(Math.min(POLL_MS, timeoutMs));
             if (message != null) {
                 write(message);
             }
@@ -121,8 +122,8 @@ final class ReceiveAndPrintLoop {
     private CommandFailedException outputClosed(IOException e) {
         return new CommandFailedException(
                 CliExitCode.FAILED,
-                "cannot write to standard output, the remaining messages stay on the broker: received=" + progress.count() + " cause="
-                        + CommandErrorReporter.cause(e),
+                "cannot write to standard output, the remaining messages stay on the broker: received="
+                        + progress.count() + " cause=" + CommandErrorReporter.cause(e),
                 e);
     }
 }

@@ -1,16 +1,16 @@
 package io.epona.server.message;
 
 import io.epona.server.LogConfigurator.LogLevel;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -84,7 +84,8 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
         if (subscription != null && (clientId == null || !connection.isTopic())) {
             throw new ParameterException(spec.commandLine(), "--durable needs a topic and --client-id");
         }
-        MessageProgressMeter progress = new MessageProgressMeter(spec.commandLine().getErr(), "received");
+        MessageProgressMeter progress =
+                new MessageProgressMeter(spec.commandLine().getErr(), "received");
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
                 StandardStreams.of(spec).out(),
                 progress,

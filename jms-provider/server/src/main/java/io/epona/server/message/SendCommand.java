@@ -1,16 +1,16 @@
 package io.epona.server.message;
 
 import io.epona.server.LogConfigurator.LogLevel;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LogOptions;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.text.MessageBodySource;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -75,7 +75,10 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
     private LogOptions log;
 
     private static final class Input {
-        @Option(names = "--file", paramLabel = "FILE", description = "Read lines from this file instead of standard input.")
+        @Option(
+                names = "--file",
+                paramLabel = "FILE",
+                description = "Read lines from this file instead of standard input.")
         private Path file;
 
         @Option(names = "--count", paramLabel = "N", description = "Send N generated messages instead.")
@@ -108,7 +111,8 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
         }
         requirePositive("--transacted-batch", isTransacted() ? mode.batch : 1);
         String destination = connection.destination();
-        MessageProgressMeter progress = new MessageProgressMeter(spec.commandLine().getErr(), "sent");
+        MessageProgressMeter progress =
+                new MessageProgressMeter(spec.commandLine().getErr(), "sent");
         InterruptHook interruption = InterruptHook.arm(progress::finish);
         try (MessageBodySource source = source();
                 Connection open = connection.connect();
@@ -131,7 +135,8 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
         return CliExitCode.OK;
     }
 
-    private static void sendAll(MessageBodySource source, Session session, InputLineSender sender, SendConfirmationTracker result)
+    private static void sendAll(
+            MessageBodySource source, Session session, InputLineSender sender, SendConfirmationTracker result)
             throws JMSException, IOException, InterruptedException {
         try {
             String body = source.next();
@@ -148,7 +153,9 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
         if (input != null && input.count != null) {
             return MessageBodySource.generated(input.count, size);
         }
-        return input == null ? MessageBodySource.input(StandardStreams.of(spec).in()) : MessageBodySource.file(input.file);
+        return input == null
+                ? MessageBodySource.input(StandardStreams.of(spec).in())
+                : MessageBodySource.file(input.file);
     }
 
     private boolean isTransacted() {

@@ -1,8 +1,8 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
 import java.util.ArrayList;
 import java.util.List;

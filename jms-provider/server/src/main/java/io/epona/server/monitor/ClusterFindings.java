@@ -53,7 +53,11 @@ public final class ClusterFindings {
                                 : "it may need a leader: start the missing nodes or, if a majority has lost its data, recover"
                                         + " with epona cluster detach");
             case DISK_FULL ->
-                unhealthy(view, member, "has a full disk", "free up disk space or consume messages, and it rejoins automatically");
+                unhealthy(
+                        view,
+                        member,
+                        "has a full disk",
+                        "free up disk space or consume messages, and it rejoins automatically");
             case UNREACHABLE ->
                 unhealthy(view, member, "is unreachable", "start it, or check the network between the nodes");
         };

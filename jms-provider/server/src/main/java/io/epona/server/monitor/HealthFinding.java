@@ -69,7 +69,9 @@ public record HealthFinding(String subject, String problem, String remedy) {
         long segment = number(status, "journalSegmentBytes");
         if (is(status, "diskFull")) {
             findings.add(new HealthFinding(
-                    "disk", "is full: messages are rejected, freeBytes=" + free, "free up disk space, or consume messages"));
+                    "disk",
+                    "is full: messages are rejected, freeBytes=" + free,
+                    "free up disk space, or consume messages"));
         } else if (free < MIN_FREE_SEGMENTS * segment) {
             findings.add(new HealthFinding("disk", "is nearly full: freeBytes=" + free, "free up disk space"));
         }
@@ -97,11 +99,11 @@ public record HealthFinding(String subject, String problem, String remedy) {
                         text,
                         "consume or purge messages, delete unused destinations, or raise limits.heap or -Xmx")));
         nearBudget(status, "socketBufferBytes", "socketBufferBudgetBytes")
-                .ifPresent(text -> findings.add(
-                        new HealthFinding("direct memory", text, "look for slow clients, or raise -XX:MaxDirectMemorySize")));
+                .ifPresent(text -> findings.add(new HealthFinding(
+                        "direct memory", text, "look for slow clients, or raise -XX:MaxDirectMemorySize")));
         nearBudget(status, "sockets", "socketBudget")
-                .ifPresent(text ->
-                        findings.add(new HealthFinding("open files", text, "close unused connections, or raise ulimit -n")));
+                .ifPresent(text -> findings.add(
+                        new HealthFinding("open files", text, "close unused connections, or raise ulimit -n")));
     }
 
     /** Empty also for an older broker, which reports no budgets. */
@@ -138,9 +140,7 @@ public record HealthFinding(String subject, String problem, String remedy) {
                     name, "is full and accepts no messages: " + limit, "epona consumers list '" + name + "'"));
         } else if (is(destination, "deadLetterQueue") && messages > 0) {
             findings.add(new HealthFinding(
-                    name,
-                    "has dead letters: count=" + messages,
-                    "epona messages browse '" + name + "'"));
+                    name, "has dead letters: count=" + messages, "epona messages browse '" + name + "'"));
         } else if (oldestMs > STALLED_MS && number(destination, "consumers") > 0) {
             findings.add(new HealthFinding(
                     name,

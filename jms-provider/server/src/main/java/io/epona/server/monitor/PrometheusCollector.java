@@ -62,7 +62,8 @@ public final class PrometheusCollector {
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
-                .dataPoint(histogram(BrokerStatusSnapshot.rows(admin, "syncs", ""), number(broker, "syncNs"), Labels.EMPTY))
+                .dataPoint(histogram(
+                        BrokerStatusSnapshot.rows(admin, "syncs", ""), number(broker, "syncNs"), Labels.EMPTY))
                 .build());
         snapshots.add(stages(BrokerStatusSnapshot.rows(admin, "stages", "")));
         return snapshots;
@@ -141,7 +142,8 @@ public final class PrometheusCollector {
     }
 
     /** @param labels of each row, shared by all metrics to save heap */
-    private static MetricSnapshot snapshot(PrometheusMetric metric, List<Map<String, Object>> rows, List<Labels> labels) {
+    private static MetricSnapshot snapshot(
+            PrometheusMetric metric, List<Map<String, Object>> rows, List<Labels> labels) {
         if (metric.isCounter()) {
             String name = metric.fullName();
             CounterSnapshot.Builder counter = CounterSnapshot.builder()

@@ -7,12 +7,19 @@ import java.util.Map;
 /** The Prometheus gauges and counters. Their names are documented and stable. */
 public enum PrometheusMetric {
     /** Queue depth. */
-    MESSAGES(MetricScope.DESTINATION, "messages", "messages", "Messages in the destination, including in-flight and delayed ones"),
+    MESSAGES(
+            MetricScope.DESTINATION,
+            "messages",
+            "messages",
+            "Messages in the destination, including in-flight and delayed ones"),
     /** Bytes. */
     MESSAGE_BYTES(MetricScope.DESTINATION, "message_bytes", "bytes", "Encoded size of the messages in the destination"),
     /** In flight. */
     IN_FLIGHT(
-            MetricScope.DESTINATION, "in_flight_messages", "inFlight", "Messages delivered to consumers and not yet acknowledged"),
+            MetricScope.DESTINATION,
+            "in_flight_messages",
+            "inFlight",
+            "Messages delivered to consumers and not yet acknowledged"),
     /** Delayed. */
     DELAYED(MetricScope.DESTINATION, "delayed_messages", "delayed", "Messages that are not yet due for delivery"),
     /** Age. */
@@ -26,7 +33,11 @@ public enum PrometheusMetric {
     /** Enqueued. */
     RECEIVED(MetricScope.DESTINATION, "received_messages_total", "received", "Messages added to the destination"),
     /** Acknowledged. */
-    ACKNOWLEDGED(MetricScope.DESTINATION, "acknowledged_messages_total", "acknowledged", "Messages consumed and acknowledged"),
+    ACKNOWLEDGED(
+            MetricScope.DESTINATION,
+            "acknowledged_messages_total",
+            "acknowledged",
+            "Messages consumed and acknowledged"),
     /** Redelivered. */
     REDELIVERED(MetricScope.DESTINATION, "redelivered_messages_total", "redelivered", "Redeliveries"),
     /** Dead-lettered. */
@@ -36,13 +47,25 @@ public enum PrometheusMetric {
             "deadLettered",
             "Messages dead-lettered after too many delivery attempts"),
     /** Evicted by a limit. */
-    LIMITED(MetricScope.DESTINATION, "limited_messages_total", "limited", "Messages dropped or dead-lettered because a limit was reached"),
+    LIMITED(
+            MetricScope.DESTINATION,
+            "limited_messages_total",
+            "limited",
+            "Messages dropped or dead-lettered because a limit was reached"),
     /** Expired. */
     EXPIRED(MetricScope.DESTINATION, "expired_messages_total", "expired", "Expired messages"),
     /** Message limit. */
-    MAX_MESSAGES(MetricScope.DESTINATION, "max_messages", "maxMessages", "Maximum number of messages in the destination; 0 if unlimited"),
+    MAX_MESSAGES(
+            MetricScope.DESTINATION,
+            "max_messages",
+            "maxMessages",
+            "Maximum number of messages in the destination; 0 if unlimited"),
     /** Size limit. */
-    MAX_BYTES(MetricScope.DESTINATION, "max_message_bytes", "maxBytes", "Maximum total size of the messages in the destination; 0 if unlimited"),
+    MAX_BYTES(
+            MetricScope.DESTINATION,
+            "max_message_bytes",
+            "maxBytes",
+            "Maximum total size of the messages in the destination; 0 if unlimited"),
     /** Paused. */
     PAUSED(MetricScope.DESTINATION, "paused", "paused", "1 while producers or consumers are paused"),
 
@@ -51,10 +74,13 @@ public enum PrometheusMetric {
     /** All messages. */
     ALL_MESSAGES(MetricScope.BROKER, "messages", "messages", "Messages in all destinations"),
     /** Dead letters. */
-    DEAD_LETTERS(
-            MetricScope.BROKER, "dead_letters", "deadLetters", "Messages in dead-letter and expiry queues"),
+    DEAD_LETTERS(MetricScope.BROKER, "dead_letters", "deadLetters", "Messages in dead-letter and expiry queues"),
     /** Oldest message. */
-    ALL_OLDEST(MetricScope.BROKER, "oldest_message_age_seconds", "oldestMs", "Age of the oldest message in any destination"),
+    ALL_OLDEST(
+            MetricScope.BROKER,
+            "oldest_message_age_seconds",
+            "oldestMs",
+            "Age of the oldest message in any destination"),
     /** Total enqueued. */
     ALL_RECEIVED(MetricScope.BROKER, "received_messages_total", "received", "Messages received from producers"),
     /** Total acknowledged. */
@@ -67,15 +93,30 @@ public enum PrometheusMetric {
     ALL_REDELIVERED(MetricScope.BROKER, "redelivered_messages_total", "redelivered", "Redeliveries"),
     /** Total dead-lettered. */
     ALL_DEAD_LETTERED(
-            MetricScope.BROKER, "dead_lettered_messages_total", "deadLettered", "Messages dead-lettered after too many delivery attempts"),
+            MetricScope.BROKER,
+            "dead_lettered_messages_total",
+            "deadLettered",
+            "Messages dead-lettered after too many delivery attempts"),
     /** Total evicted by a limit. */
-    ALL_LIMITED(MetricScope.BROKER, "limited_messages_total", "limited", "Messages dropped or dead-lettered because a limit was reached"),
+    ALL_LIMITED(
+            MetricScope.BROKER,
+            "limited_messages_total",
+            "limited",
+            "Messages dropped or dead-lettered because a limit was reached"),
     /** Total expired. */
     ALL_EXPIRED(MetricScope.BROKER, "expired_messages_total", "expired", "Expired messages"),
     /** Connections. */
-    CONNECTIONS(MetricScope.BROKER, "connections", "connections", "Client connections, including lost ones that can still be resumed"),
+    CONNECTIONS(
+            MetricScope.BROKER,
+            "connections",
+            "connections",
+            "Client connections, including lost ones that can still be resumed"),
     /** Lost connections. */
-    LOST_CONNECTIONS(MetricScope.BROKER, "lost_connections", "lostConnections", "Lost connections that their clients can still resume"),
+    LOST_CONNECTIONS(
+            MetricScope.BROKER,
+            "lost_connections",
+            "lostConnections",
+            "Lost connections that their clients can still resume"),
     /** Sessions. */
     SESSIONS(MetricScope.BROKER, "sessions", "sessions", "Sessions on all connections"),
     /** All consumers. */
@@ -88,20 +129,40 @@ public enum PrometheusMetric {
             "Consumers that have acknowledged nothing for 30 seconds while messages are waiting"),
     /** Blocked producers. */
     WAITING_PRODUCERS(
-            MetricScope.BROKER, "waiting_producers", "waitingProducers", "Sessions whose sends are blocked by flow control"),
+            MetricScope.BROKER,
+            "waiting_producers",
+            "waitingProducers",
+            "Sessions whose sends are blocked by flow control"),
     /** Contained failures. */
     FAILED_REQUESTS(
-            MetricScope.BROKER, "failed_requests_total", "failedRequests", "Requests that failed with an internal error"),
+            MetricScope.BROKER,
+            "failed_requests_total",
+            "failedRequests",
+            "Requests that failed with an internal error"),
     /** In doubt. */
-    PREPARED(MetricScope.BROKER, "prepared_branches", "preparedBranches", "Prepared (in-doubt) XA branches waiting for their transaction manager"),
+    PREPARED(
+            MetricScope.BROKER,
+            "prepared_branches",
+            "preparedBranches",
+            "Prepared (in-doubt) XA branches waiting for their transaction manager"),
     /** Longest in doubt. */
     OLDEST_PREPARED(
-            MetricScope.BROKER, "oldest_prepared_branch_age_seconds", "oldestPreparedMs", "Age of the oldest prepared XA branch"),
+            MetricScope.BROKER,
+            "oldest_prepared_branch_age_seconds",
+            "oldestPreparedMs",
+            "Age of the oldest prepared XA branch"),
     /** Memory. */
-    MEMORY(MetricScope.BROKER, "message_memory_bytes", "memoryBytes", "Size of the messages that are held only in memory"),
+    MEMORY(
+            MetricScope.BROKER,
+            "message_memory_bytes",
+            "memoryBytes",
+            "Size of the messages that are held only in memory"),
     /** Memory limit. */
     MEMORY_LIMIT(
-            MetricScope.BROKER, "message_memory_limit_bytes", "memoryLimitBytes", "Size above which in-memory messages spill to disk"),
+            MetricScope.BROKER,
+            "message_memory_limit_bytes",
+            "memoryLimitBytes",
+            "Size above which in-memory messages spill to disk"),
     /** Heap. */
     HEAP(MetricScope.BROKER, "heap_bytes", "heapBytes", "JVM heap in use"),
     /** Heap limit. */
@@ -114,7 +175,10 @@ public enum PrometheusMetric {
             "Estimated heap usage of the broker's state"),
     /** Heap budget. */
     HEAP_BUDGET(
-            MetricScope.BROKER, "heap_budget_bytes", "heapBudgetBytes", "Heap budget, above which producers and new destinations are rejected"),
+            MetricScope.BROKER,
+            "heap_budget_bytes",
+            "heapBudgetBytes",
+            "Heap budget, above which producers and new destinations are rejected"),
     /** Heap budget rejections. */
     HEAP_BUDGET_REJECTIONS(
             MetricScope.BROKER,
@@ -136,17 +200,26 @@ public enum PrometheusMetric {
     /** Sockets. */
     SOCKETS(MetricScope.BROKER, "sockets", "sockets", "Open TCP connections of clients"),
     /** Socket budget. */
-    SOCKET_BUDGET(MetricScope.BROKER, "socket_budget", "socketBudget", "Maximum number of TCP connections; further ones are rejected"),
+    SOCKET_BUDGET(
+            MetricScope.BROKER,
+            "socket_budget",
+            "socketBudget",
+            "Maximum number of TCP connections; further ones are rejected"),
     /** Journal. */
     JOURNAL(MetricScope.BROKER, "journal_bytes", "journalBytes", "Size of the journal"),
     /** Live journal data. */
-    JOURNAL_NEEDED(MetricScope.BROKER, "journal_needed_bytes", "journalNeededBytes", "Size of the live messages in the journal"),
+    JOURNAL_NEEDED(
+            MetricScope.BROKER,
+            "journal_needed_bytes",
+            "journalNeededBytes",
+            "Size of the live messages in the journal"),
     /** Disk. */
     DISK_FREE(MetricScope.BROKER, "disk_free_bytes", "diskFreeBytes", "Free space on the journal's disk"),
     /** Full disk. */
     DISK_FULL(MetricScope.BROKER, "disk_full", "diskFull", "1 while messages are rejected because the disk is full"),
     /** Active format. */
-    EFFECTS_VERSION(MetricScope.BROKER, "effects_version", "effectsVersion", "Active version of the journal record format"),
+    EFFECTS_VERSION(
+            MetricScope.BROKER, "effects_version", "effectsVersion", "Active version of the journal record format"),
     /** Supported format. */
     EFFECTS_SUPPORTED(
             MetricScope.BROKER,
@@ -156,7 +229,8 @@ public enum PrometheusMetric {
     /** Quarantine. */
     QUARANTINED(MetricScope.BROKER, "quarantined_messages", "quarantined", "Damaged messages in the quarantine queue"),
     /** Damage on disk. */
-    DAMAGED_RECORDS(MetricScope.BROKER, "damaged_records_total", "damagedRecords", "Damaged regions found in the journal"),
+    DAMAGED_RECORDS(
+            MetricScope.BROKER, "damaged_records_total", "damagedRecords", "Damaged regions found in the journal"),
     /** Damage in transit. */
     DAMAGED_IN_TRANSIT(
             MetricScope.BROKER,
@@ -167,7 +241,10 @@ public enum PrometheusMetric {
     SCRUBBED(MetricScope.BROKER, "scrubbed_bytes_total", "scrubbedBytes", "Journal bytes verified by the scrub"),
     /** Last scrub. */
     LAST_SCRUB(
-            MetricScope.BROKER, "last_scrub_time_seconds", "lastScrubMs", "Unix time at which the last scrub finished; 0 if there was none"),
+            MetricScope.BROKER,
+            "last_scrub_time_seconds",
+            "lastScrubMs",
+            "Unix time at which the last scrub finished; 0 if there was none"),
     /** Start. */
     STARTED(MetricScope.BROKER, "start_time_seconds", "startedMs", "Unix time at which the broker started"),
 
@@ -191,16 +268,27 @@ public enum PrometheusMetric {
     /** Quorum size. */
     QUORUM_SIZE(MetricScope.CLUSTER, "quorum_size", "quorum", "Members required to commit"),
     /** Availability. */
-    HAS_QUORUM(MetricScope.CLUSTER, "has_quorum", "majority", "1 while this node sees a leader and a quorum of healthy members"),
+    HAS_QUORUM(
+            MetricScope.CLUSTER,
+            "has_quorum",
+            "majority",
+            "1 while this node sees a leader and a quorum of healthy members"),
     /** Elections. */
     ELECTIONS(MetricScope.CLUSTER, "elections_total", "elections", "Leader elections that this node has seen"),
     /** Resyncs. */
     RESYNCS(MetricScope.CLUSTER, "resyncs_total", "resyncs", "Resyncs of this node from another member"),
     /** Resync progress. */
     RESYNC_COPIED(
-            MetricScope.CLUSTER, "resync_copied_bytes", "resyncCopiedBytes", "Bytes copied by the current resync; 0 if none is running"),
+            MetricScope.CLUSTER,
+            "resync_copied_bytes",
+            "resyncCopiedBytes",
+            "Bytes copied by the current resync; 0 if none is running"),
     /** Resync size. */
-    RESYNC_SIZE(MetricScope.CLUSTER, "resync_size_bytes", "resyncTotalBytes", "Total bytes that the current resync must copy"),
+    RESYNC_SIZE(
+            MetricScope.CLUSTER,
+            "resync_size_bytes",
+            "resyncTotalBytes",
+            "Total bytes that the current resync must copy"),
     /** Rejected traffic. */
     DROPPED_DATAGRAMS(
             MetricScope.CLUSTER,
@@ -208,7 +296,11 @@ public enum PrometheusMetric {
             "droppedDatagrams",
             "Datagrams dropped because they were altered, replayed or not from a member"),
     /** Divergence alarm. */
-    DIVERGED(MetricScope.CLUSTER, "diverged", "ownAlarm", "1 while this node holds committed data that the quorum lacks"),
+    DIVERGED(
+            MetricScope.CLUSTER,
+            "diverged",
+            "ownAlarm",
+            "1 while this node holds committed data that the quorum lacks"),
     /** Health of a member. */
     MEMBER_HEALTHY(MetricScope.MEMBER, "healthy", "healthy", "1 while the `member` is leader or follower"),
     /** Replication lag. */
@@ -218,7 +310,8 @@ public enum PrometheusMetric {
             "behind",
             "Replication lag of the member's commit position behind the leader's; 0 without a leader"),
     /** Time since the last response. */
-    MEMBER_SILENCE(MetricScope.MEMBER, "silence_seconds", "silentMs", "Time since the member last responded to this node"),
+    MEMBER_SILENCE(
+            MetricScope.MEMBER, "silence_seconds", "silentMs", "Time since the member last responded to this node"),
     /** Encryption. */
     MEMBER_ENCRYPTED(MetricScope.MEMBER, "encrypted", "encrypted", "1 if traffic with the member is encrypted");
 

@@ -3,10 +3,10 @@ package io.epona.server.schedule;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.server.shell.AdminOptions;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -37,7 +37,8 @@ final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand 
             names = "--cron",
             paramLabel = "LINE",
             required = true,
-            description = "Cron expression: minute, hour, day of month, month, day of week. '0 3 * * *' is daily at 03:00.")
+            description =
+                    "Cron expression: minute, hour, day of month, month, day of week. '0 3 * * *' is daily at 03:00.")
     private String cron;
 
     @Option(
@@ -49,10 +50,7 @@ final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand 
     @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "Message body.")
     private String body;
 
-    @Option(
-            names = "--property",
-            paramLabel = "NAME=VALUE",
-            description = "Message property; may be repeated.")
+    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Message property; may be repeated.")
     private Map<String, String> properties = Map.of();
 
     @Mixin

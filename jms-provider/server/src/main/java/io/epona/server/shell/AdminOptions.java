@@ -63,7 +63,8 @@ public final class AdminOptions {
     /** The name in {@code queue://name}. */
     public static String queueName(String destination) throws CommandFailedException {
         if (!DestinationUris.isValid(destination) || DestinationUris.isTopic(destination)) {
-            throw new CommandFailedException(CliExitCode.USAGE, "queue must be queue://name: destination=" + destination, null);
+            throw new CommandFailedException(
+                    CliExitCode.USAGE, "queue must be queue://name: destination=" + destination, null);
         }
         return name(destination);
     }

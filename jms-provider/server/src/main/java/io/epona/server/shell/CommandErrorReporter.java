@@ -43,8 +43,7 @@ public final class CommandErrorReporter {
     public static String cause(Throwable e) {
         if (e instanceof NoSuchFileException missing && missing.getFile().endsWith(".epj")) {
             // A running broker deletes its oldest segments.
-            return "segment was deleted while the command was running, run it again: file="
-                    + missing.getFile();
+            return "segment was deleted while the command was running, run it again: file=" + missing.getFile();
         }
         String message = e.getMessage();
         String line = message == null ? e.getClass().getSimpleName() : message.replaceAll("\\s*\\R\\s*", " ");

@@ -39,7 +39,8 @@ public final class DestinationConnectionOptions {
         return connect(broker);
     }
 
-    public static Connection connect(BrokerLoginOptions broker) throws CommandFailedException, JMSException, IOException {
+    public static Connection connect(BrokerLoginOptions broker)
+            throws CommandFailedException, JMSException, IOException {
         String password = broker.password();
         try {
             return new EponaConnectionFactory(broker.url()).createConnection(broker.user(), password);

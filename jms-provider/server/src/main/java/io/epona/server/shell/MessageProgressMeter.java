@@ -22,7 +22,8 @@ public final class MessageProgressMeter {
     private final boolean isTerminal = isTerminal();
     private final LongAdder count = new LongAdder();
     private final AtomicBoolean isFinished = new AtomicBoolean();
-    private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor(MessageProgressMeter::newThread);
+    private final ScheduledExecutorService ticker =
+            Executors.newSingleThreadScheduledExecutor(MessageProgressMeter::newThread);
     private volatile long startNs = System.nanoTime();
     private volatile long lastNs = startNs;
 

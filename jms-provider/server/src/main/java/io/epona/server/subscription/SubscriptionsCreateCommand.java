@@ -2,11 +2,11 @@ package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.shell.CliVersionProvider;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -77,13 +77,13 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, VerboseComm
         }
         String topicName = AdminOptions.requireName(topic);
         options.applyLogging();
-        DurableSubscriptionRequest subscription = new DurableSubscriptionRequest(topicName, name, clientId, isShared, from, selector);
+        DurableSubscriptionRequest subscription =
+                new DurableSubscriptionRequest(topicName, name, clientId, isShared, from, selector);
         try (EponaAdmin admin = options.connect()) {
             if (subscription.exists(admin)) {
                 throw new CommandFailedException(
                         CliExitCode.FAILED,
-                        "subscription exists, use 'epona subscriptions seek' to move it: subscription="
-                                + name,
+                        "subscription exists, use 'epona subscriptions seek' to move it: subscription=" + name,
                         null);
             }
         }

@@ -20,6 +20,7 @@ public final class TxCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing command, expected one of: list, commit, rollback, forget");
+        throw new ParameterException(
+                spec.commandLine(), "missing command, expected one of: list, commit, rollback, forget");
     }
 }

@@ -47,7 +47,9 @@ final class XaCommandSupport {
             client().decide(verb, parsed);
         } catch (XAException e) {
             throw new CommandFailedException(
-                    CliExitCode.FAILED, "transaction was not completed: xid=" + parsed + " reason=" + e.getMessage(), e);
+                    CliExitCode.FAILED,
+                    "transaction was not completed: xid=" + parsed + " reason=" + e.getMessage(),
+                    e);
         }
     }
 

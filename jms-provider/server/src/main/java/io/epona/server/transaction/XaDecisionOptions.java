@@ -2,8 +2,8 @@ package io.epona.server.transaction;
 
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LogOptions;
 import jakarta.jms.JMSException;
 import java.io.IOException;

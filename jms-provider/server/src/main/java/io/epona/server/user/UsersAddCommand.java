@@ -3,11 +3,11 @@ package io.epona.server.user;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PasswordReader;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -53,7 +53,10 @@ final class UsersAddCommand implements Callable<Integer> {
             description = "Comma-separated roles of the user. The role admin may administer the broker.")
     private Set<String> roles = Set.of();
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "Read the password from the first line of this file.")
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "Read the password from the first line of this file.")
     private Path passwordFile;
 
     @Option(

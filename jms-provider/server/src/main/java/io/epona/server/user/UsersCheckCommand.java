@@ -6,15 +6,15 @@ import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
+import io.epona.server.config.BrokerWorkingDirectory;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.config.BrokerWorkingDirectory;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.KeyValueFormat;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -103,7 +103,8 @@ final class UsersCheckCommand implements Callable<Integer> {
 
     private void readConfiguration() throws CommandFailedException {
         try {
-            ServerConfiguration configuration = ServerConfiguration.read(configFile).resolvePathsAgainst(BrokerWorkingDirectory.of(configFile, null));
+            ServerConfiguration configuration = ServerConfiguration.read(configFile)
+                    .resolvePathsAgainst(BrokerWorkingDirectory.of(configFile, null));
             if (usersFile == null && configuration.has(ConfigKey.USERS)) {
                 usersFile = Path.of(configuration.text(ConfigKey.USERS));
             }
@@ -141,7 +142,8 @@ final class UsersCheckCommand implements Callable<Integer> {
             fields.put("reason", decision.reason());
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.println(isJson ? JsonWriter.of(fields) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(fields));
+        out.println(
+                isJson ? JsonWriter.of(fields) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(fields));
         out.flush();
     }
 }

@@ -2,8 +2,8 @@ package io.epona.server.user;
 
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

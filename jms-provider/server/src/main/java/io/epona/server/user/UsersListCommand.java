@@ -1,11 +1,11 @@
 package io.epona.server.user;
 
 import io.epona.broker.users.User;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.text.KeyValueFormat;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

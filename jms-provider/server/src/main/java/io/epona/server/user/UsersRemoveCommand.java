@@ -1,9 +1,9 @@
 package io.epona.server.user;
 
 import io.epona.broker.users.UsersFile;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,7 +29,8 @@ final class UsersRemoveCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, IOException {
         boolean wasThere = file.translatingErrors(() -> UsersFile.remove(file.path(), name));
         if (!wasThere) {
-            throw new CommandFailedException(CliExitCode.FAILED, "no such user: user=" + name + " file=" + file.path(), null);
+            throw new CommandFailedException(
+                    CliExitCode.FAILED, "no such user: user=" + name + " file=" + file.path(), null);
         }
         return CliExitCode.OK;
     }

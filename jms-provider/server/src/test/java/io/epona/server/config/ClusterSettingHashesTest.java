@@ -43,6 +43,7 @@ class ClusterSettingHashesTest {
     void shouldAdvertiseANewKeyThatIsSet(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("epona.conf"), "journal.scrubRate=1000");
 
-        assertTrue(new ClusterSettingHashes(ServerConfiguration.read(file)).get().containsKey("journal.scrubRate"));
+        assertTrue(
+                new ClusterSettingHashes(ServerConfiguration.read(file)).get().containsKey("journal.scrubRate"));
     }
 }

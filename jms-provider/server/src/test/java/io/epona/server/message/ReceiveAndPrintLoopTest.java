@@ -31,7 +31,8 @@ class ReceiveAndPrintLoopTest {
     private final List<String> acknowledged = new ArrayList<>();
 
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
-    private final MessageProgressMeter progress = new MessageProgressMeter(new PrintWriter(new StringWriter()), "received");
+    private final MessageProgressMeter progress =
+            new MessageProgressMeter(new PrintWriter(new StringWriter()), "received");
 
     @Test
     void shouldAcknowledgeWhatItHasWritten() throws JMSException, CommandFailedException {

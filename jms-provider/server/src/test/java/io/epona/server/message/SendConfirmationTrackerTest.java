@@ -13,7 +13,8 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
 class SendConfirmationTrackerTest {
-    private final SendConfirmationTracker result = new SendConfirmationTracker(new MessageProgressMeter(new PrintWriter(new StringWriter()), "sent"));
+    private final SendConfirmationTracker result =
+            new SendConfirmationTracker(new MessageProgressMeter(new PrintWriter(new StringWriter()), "sent"));
 
     @Test
     void shouldSucceedWhenEverythingWasConfirmed() throws CommandFailedException {

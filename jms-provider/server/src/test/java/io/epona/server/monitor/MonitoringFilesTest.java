@@ -24,7 +24,8 @@ class MonitoringFilesTest {
     private static final Path MANUAL = Path.of("../../docs/monitoring.md");
     private static final Path CLUSTER_MANUAL = Path.of("../../docs/cluster-monitoring.md");
     private static final Path FILES = Path.of("../../docs/monitoring");
-    private static final List<String> HISTOGRAMS = List.of(PrometheusCollector.SYNC_SECONDS, PrometheusCollector.STAGE_SECONDS);
+    private static final List<String> HISTOGRAMS =
+            List.of(PrometheusCollector.SYNC_SECONDS, PrometheusCollector.STAGE_SECONDS);
     private static final Pattern NAME = Pattern.compile("\\bepona_\\w+");
 
     @Test
@@ -76,7 +77,9 @@ class MonitoringFilesTest {
 
     @Test
     void shouldUseOnlyExistingMetricsInAlertsAndDashboards() throws IOException {
-        Set<String> known = Arrays.stream(PrometheusMetric.values()).map(PrometheusMetric::fullName).collect(Collectors.toSet());
+        Set<String> known = Arrays.stream(PrometheusMetric.values())
+                .map(PrometheusMetric::fullName)
+                .collect(Collectors.toSet());
         HISTOGRAMS.forEach(name -> known.add(name + "_bucket"));
         for (String file : List.of("epona-alerts.yml", "epona-dashboard.json")) {
             Set<String> unknown = new TreeSet<>();

@@ -9,12 +9,14 @@ import org.junit.jupiter.api.Test;
 class CommandErrorReporterTest {
     @Test
     void shouldJoinAMultiLineMessage() {
-        assertEquals("write failed: disk full", CommandErrorReporter.cause(new IOException("write failed:\n  disk full")));
+        assertEquals(
+                "write failed: disk full", CommandErrorReporter.cause(new IOException("write failed:\n  disk full")));
     }
 
     @Test
     void shouldDescribeAFileErrorWhoseMessageIsOnlyThePath() {
-        assertEquals("NoSuchFileException: orders.txt", CommandErrorReporter.cause(new NoSuchFileException("orders.txt")));
+        assertEquals(
+                "NoSuchFileException: orders.txt", CommandErrorReporter.cause(new NoSuchFileException("orders.txt")));
     }
 
     @Test

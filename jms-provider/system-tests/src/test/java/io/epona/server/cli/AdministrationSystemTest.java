@@ -123,7 +123,8 @@ class AdministrationSystemTest {
 
     @Test
     void shouldShowLimits() throws Exception {
-        assertEquals(CliExitCode.OK, execute("destinations", "set", "queue://orders", "maxMessages=9", "atLimit=refuse"));
+        assertEquals(
+                CliExitCode.OK, execute("destinations", "set", "queue://orders", "maxMessages=9", "atLimit=refuse"));
 
         String stats = output("destinations", "stats", "queue://orders").get(0);
 

@@ -176,15 +176,14 @@ class JournalTransferSystemTest {
 
         assertEquals(CliExitCode.FAILED, first.exitCode());
         assertSays(first, "{\"ok\":false,\"imported\":1,\"leftOut\":0,\"unknownFields\":[],\"line\":4,");
-        assertSays(
-                first,
-                "epona: import stopped at an invalid line: line=4 imported=1 cause=line is not JSON:");
+        assertSays(first, "epona: import stopped at an invalid line: line=4 imported=1 cause=line is not JSON:");
         assertEquals(CliExitCode.FAILED, second.exitCode());
         assertSays(second, "line=3 imported=1 cause=value does not match its type: field=properties.count type=short");
         assertEquals(CliExitCode.OK, rest.exitCode(), () -> text(rest));
         assertEquals(CliExitCode.FAILED, noHeader.exitCode());
         assertSays(
-                noHeader, "epona: nothing was imported: line=1 cause=input is not an export, expected the header " + HEADER);
+                noHeader,
+                "epona: nothing was imported: line=1 cause=input is not an export, expected the header " + HEADER);
         assertEquals(List.of("first", "first", "last"), other.receiveAll("orders"));
     }
 

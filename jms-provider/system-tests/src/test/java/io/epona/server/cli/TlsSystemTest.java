@@ -66,11 +66,15 @@ class TlsSystemTest {
         String place = directory.toString();
         assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("certificate"));
         assertEquals(
-                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "../x"));
+                CliExitCode.USAGE,
+                CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "../x"));
         assertEquals(
-                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "broker"));
+                CliExitCode.USAGE,
+                CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "broker"));
         assertEquals(
-                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--host", "a,dns:b"));
-        assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--days", "0"));
+                CliExitCode.USAGE,
+                CliRun.exitCodeOf("certificate", "create", "--directory", place, "--host", "a,dns:b"));
+        assertEquals(
+                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--days", "0"));
     }
 }

@@ -99,8 +99,8 @@ class ClusterCommandsTest {
         Path users = directory.resolve("users");
         HttpBrokerFixture.addUser(users, "watch", "monitor");
         HttpBrokerFixture.addUser(users, "ops", "admin");
-        String as =
-                " --password-file " + Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD) + " --user ";
+        String as = " --password-file " + Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD)
+                + " --user ";
         Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
         Level level = audit.getLevel();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

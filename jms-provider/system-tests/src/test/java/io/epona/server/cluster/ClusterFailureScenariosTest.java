@@ -185,7 +185,11 @@ class ClusterFailureScenariosTest {
                 sending.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             }
         }
-        assertQueue(IntStream.rangeClosed(0, 4).mapToObj(ClusterFailureScenariosTest::text).toList(), "orders");
+        assertQueue(
+                IntStream.rangeClosed(0, 4)
+                        .mapToObj(ClusterFailureScenariosTest::text)
+                        .toList(),
+                "orders");
     }
 
     /** Scenario 4. */

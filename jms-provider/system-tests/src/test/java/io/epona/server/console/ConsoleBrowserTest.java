@@ -165,8 +165,9 @@ class ConsoleBrowserTest {
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/schedules");
             browser.awaitText("none");
-            for (String[] field :
-                    new String[][] {{"Name", "nightly"}, {"Cron expression", "0 3 * * *"}, {"Destination", "queue://jobs"}}) {
+            for (String[] field : new String[][] {
+                {"Name", "nightly"}, {"Cron expression", "0 3 * * *"}, {"Destination", "queue://jobs"}
+            }) {
                 browser.value("document.querySelector('input[aria-label=\"" + field[0] + "\"]').focus()");
                 browser.type(field[1]);
             }
@@ -184,7 +185,9 @@ class ConsoleBrowserTest {
 
     @Test
     void shouldCreateASubscriptionThatStartsInHistory(@TempDir Path directory) throws Exception {
-        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).onDisk(directory.resolve("data")).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null)
+                        .onDisk(directory.resolve("data"))
+                        .start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));
             browser.look(WIDE, false);

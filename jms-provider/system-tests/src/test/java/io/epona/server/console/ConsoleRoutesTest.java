@@ -41,7 +41,8 @@ class ConsoleRoutesTest {
     private Path directory;
 
     static Map<?, ?> description() throws IOException, JMSException {
-        String text = bodyOf(ConsoleStaticFile.ALL.get(ConsoleStaticFile.ALL.size() - 1).answer());
+        String text = bodyOf(
+                ConsoleStaticFile.ALL.get(ConsoleStaticFile.ALL.size() - 1).answer());
         return (Map<?, ?>) JsonSchemaCheck.parse(text);
     }
 
@@ -127,7 +128,9 @@ class ConsoleRoutesTest {
 
     @Test
     void shouldSearchTheLogAndMoveInTime() throws Exception {
-        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).onDisk(directory.resolve("data")).start();
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null)
+                        .onDisk(directory.resolve("data"))
+                        .start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));

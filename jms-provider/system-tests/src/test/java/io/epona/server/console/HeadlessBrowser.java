@@ -41,8 +41,8 @@ final class HeadlessBrowser implements AutoCloseable {
         HttpClient client = HttpClient.newHttpClient();
         HttpRequest list = HttpRequest.newBuilder(URI.create("http://" + address + "/json/list"))
                 .build();
-        Map<?, ?> page = ((List<?>)
-                        JsonSchemaCheck.parse(client.send(list, BodyHandlers.ofString()).body()))
+        Map<?, ?> page = ((List<?>) JsonSchemaCheck.parse(
+                        client.send(list, BodyHandlers.ofString()).body()))
                 .stream()
                         .map(each -> (Map<?, ?>) each)
                         .filter(each -> each.get("type").equals("page"))

@@ -54,7 +54,8 @@ class LargeListingsTest {
     @Test
     void shouldListEveryMessageWithLongHeadersOnce() throws Exception {
         int count = 20;
-        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).onDisk(directory).start();
+        try (HttpBrokerFixture rig =
+                        new HttpBrokerFixture(null).onDisk(directory).start();
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             JMSProducer producer = context.createProducer()
                     .setDeliveryDelay(3_600_000)

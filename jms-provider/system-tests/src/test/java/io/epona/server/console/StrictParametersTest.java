@@ -26,7 +26,8 @@ class StrictParametersTest {
                 .toList();
     }
 
-    private static void assertRejected(HttpBrokerFixture rig, String method, String target, String problem) throws Exception {
+    private static void assertRejected(HttpBrokerFixture rig, String method, String target, String problem)
+            throws Exception {
         HttpResponse<String> response = rig.ask(method, target, null);
         assertEquals(400, response.statusCode(), target);
         assertTrue(response.body().contains(problem), target + " " + response.body());

@@ -4,9 +4,9 @@ import io.epona.broker.EponaBroker;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
+import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.console.ConsoleRoutes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,7 +50,8 @@ public final class HttpBrokerFixture implements AutoCloseable {
 
     /** @param timeoutMs after which the port disconnects a client that does not send or read */
     HttpBrokerFixture(Path users, long timeoutMs, HttpRoute... more) throws Exception {
-        configuration = ServerConfiguration.defaults().override(ConfigKey.PORT, 0).override(ConfigKey.MEMORY, true);
+        configuration =
+                ServerConfiguration.defaults().override(ConfigKey.PORT, 0).override(ConfigKey.MEMORY, true);
         if (users != null) {
             configuration.override(ConfigKey.USERS, users);
         }

@@ -179,9 +179,11 @@ class ManagementHttpServerTest {
 
     @Test
     void shouldLeaveTheDefaultPortToABrokerConfiguredForIt() throws Exception {
-        ServerConfiguration configuration = ServerConfiguration.defaults().override(ConfigKey.PORT, ManagementHttpServer.DEFAULT_PORT);
+        ServerConfiguration configuration =
+                ServerConfiguration.defaults().override(ConfigKey.PORT, ManagementHttpServer.DEFAULT_PORT);
         try (ManagementHttpServer http = ManagementHttpServer.open(configuration, List.of())) {
-            assertNotEquals(ManagementHttpServer.DEFAULT_PORT, URI.create(http.url()).getPort());
+            assertNotEquals(
+                    ManagementHttpServer.DEFAULT_PORT, URI.create(http.url()).getPort());
         }
     }
 

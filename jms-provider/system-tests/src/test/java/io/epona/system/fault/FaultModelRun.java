@@ -1,8 +1,8 @@
 package io.epona.system.fault;
 
 import io.epona.system.model.ProcessDriver;
-import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.model.ModelViolation;
 import io.epona.testing.scenario.ModelCheck;

@@ -40,7 +40,8 @@ final class ProcessCluster implements AutoCloseable {
         this.isIsolated = isIsolated;
         memory = Files.createTempDirectory(Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : directory, "epona");
         for (int number = 0; number < SIZE; number++) {
-            ClusterNodeProcess node = new ClusterNodeProcess(number, isIsolated ? "127.0.0.1" + number : "127.0.0.1", directory);
+            ClusterNodeProcess node =
+                    new ClusterNodeProcess(number, isIsolated ? "127.0.0.1" + number : "127.0.0.1", directory);
             Files.createDirectories(node.disk);
             node.install(java(node, QuickJvm.options()));
             nodes.add(node);

@@ -216,12 +216,13 @@ class ConnectionConsumerTest extends JmsTest {
     void shouldRedeliverWhenAListenerThrows() throws Exception {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         try (Connection connection = connect();
-                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, message -> {
-                    hear(message);
-                    if (isFirst.getAndSet(false)) {
-                        throw new IllegalArgumentException("planted");
-                    }
-                }))) {
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, message -> {
+                            hear(message);
+                            if (isFirst.getAndSet(false)) {
+                                throw new IllegalArgumentException("planted");
+                            }
+                        }))) {
             send("throwing", 0, 2);
             connection.createConnectionConsumer(connection.createSession().createQueue("throwing"), null, pool, 2);
             assertEquals("m0", nextHeard());
@@ -235,7 +236,8 @@ class ConnectionConsumerTest extends JmsTest {
     void shouldReportAFailingPoolToTheExceptionListenerAndLoseNothing() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = connect();
-                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.setExceptionListener(failures::add);
             pool.failuresToCome.set(1);
             pool.startFailuresToCome.set(1);
@@ -257,7 +259,8 @@ class ConnectionConsumerTest extends JmsTest {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
         try (Connection connection = connect();
                 Connection other = connect();
-                TestServerSessionPool pool = new TestServerSessionPool(listening(other, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(other, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.setExceptionListener(failures::add);
             send("foreign-session", 0, 1);
             ConnectionConsumer consumer = connection.createConnectionConsumer(
@@ -279,7 +282,8 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldDeliverNothingWhileTheConnectionIsStopped() throws Exception {
         try (Connection connection = connect();
-                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.createConnectionConsumer(connection.createSession().createQueue("stopped"), null, pool, 10);
             send("stopped", 0, 1);
             assertEquals("m0", nextHeard());
@@ -303,7 +307,8 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldConsumeTopicsWithAndWithoutASubscription() throws Exception {
         try (Connection connection = connect("cc-client");
-                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("cc-topic");
             MessageProducer producer = session.createProducer(topic);
@@ -329,7 +334,8 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldShareSubscriptionsWithOtherConsumers() throws Exception {
         try (Connection connection = connect();
-                TestServerSessionPool pool = new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             Session session = connection.createSession();
             Topic topic = session.createTopic("cc-shared");
             MessageProducer producer = session.createProducer(topic);

@@ -6,13 +6,13 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
-import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.DestinationAddress;
 import io.epona.testing.driver.DestinationState;
-import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.DriverResponse;
-import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ScheduleSpec;
 import jakarta.jms.Connection;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -95,7 +95,8 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse replay(DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
+    public DriverResponse replay(
+            DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
         Replay replay =
                 new Replay(!source.isTopic(), source.name(), clock.start(), null, selector.text(), target.name());
         return JmsCall.count(() -> admin.replay(replay, NO_PROGRESS));

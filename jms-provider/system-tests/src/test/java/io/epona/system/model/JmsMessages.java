@@ -1,8 +1,8 @@
 package io.epona.system.model;
 
 import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ObservedDelivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;

@@ -2,9 +2,9 @@ package io.epona.system.model;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.Feature;
 import io.epona.testing.driver.RestartKind;
@@ -164,7 +164,8 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
         long deadlineNs = System.nanoTime() + DEADLINE_NS;
         while (status("journalBytes")
                 > 2 * status("journalNeededBytes") + SPARE_SEGMENTS * status("journalSegmentBytes")) {
-            ModelViolation.unless(System.nanoTime() < deadlineNs, "log does not shrink", admin.rows("status", "")::toString);
+            ModelViolation.unless(
+                    System.nanoTime() < deadlineNs, "log does not shrink", admin.rows("status", "")::toString);
             LockSupport.parkNanos(PAUSE_NS);
         }
     }

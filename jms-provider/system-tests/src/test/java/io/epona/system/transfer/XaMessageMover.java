@@ -33,7 +33,8 @@ final class XaMessageMover implements AutoCloseable {
     private final StoppingResource ofDatabase;
     private MessageConsumer consumer;
 
-    XaMessageMover(XAConnection broker, JdbcDataSource database, Consumer<StopPoint> onPoint) throws JMSException, SQLException {
+    XaMessageMover(XAConnection broker, JdbcDataSource database, Consumer<StopPoint> onPoint)
+            throws JMSException, SQLException {
         session = broker.createXASession();
         rows = database.getXAConnection();
         table = rows.getConnection();

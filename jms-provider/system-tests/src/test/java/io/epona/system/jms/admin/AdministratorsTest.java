@@ -106,8 +106,8 @@ class AdministratorsTest extends JmsTest {
     }
 
     private void decide(String user, Decision decision) throws Exception {
-        ResumableConnection link =
-                ResumableConnection.connect(new ConnectTarget(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
+        ResumableConnection link = ResumableConnection.connect(
+                new ConnectTarget(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
         try {
             link.handshake("");
             decision.by(link.openSession(false).branches());

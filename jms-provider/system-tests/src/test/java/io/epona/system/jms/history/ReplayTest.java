@@ -332,7 +332,9 @@ class ReplayTest extends SmallSegmentsTest {
         Instant kept = later();
         send(1, 2);
 
-        refuses("start time is before the retained history: from=" + start + " oldest=", Replay.ofQueue("orders", start));
+        refuses(
+                "start time is before the retained history: from=" + start + " oldest=",
+                Replay.ofQueue("orders", start));
         assertTrue(from.isBefore(kept));
         assertEquals(1, replay(Replay.ofQueue("orders", kept).into("again")));
         assertEquals(List.of(1), indexes("again"));

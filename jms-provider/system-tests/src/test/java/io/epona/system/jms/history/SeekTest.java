@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.JournalDamage;
@@ -164,7 +164,8 @@ class SeekTest extends HistoryFixture {
     }
 
     private List<Integer> afterCrash(Path copy, long end) throws Exception {
-        try (JournalRepairCopier output = new JournalRepairCopier(copy.resolve("journal"), new JournalContentSummary(), position -> {})) {
+        try (JournalRepairCopier output =
+                new JournalRepairCopier(copy.resolve("journal"), new JournalContentSummary(), position -> {})) {
             read(view -> {
                 if (view.position() <= end) {
                     output.onRecord(view);

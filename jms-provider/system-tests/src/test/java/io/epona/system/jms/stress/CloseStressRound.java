@@ -59,7 +59,8 @@ final class CloseStressRound {
         void run() throws Exception;
     }
 
-    CloseStressRound(ConnectionFactory factory, Queue queue, StressLedger ledger, Call networkFault) throws JMSException {
+    CloseStressRound(ConnectionFactory factory, Queue queue, StressLedger ledger, Call networkFault)
+            throws JMSException {
         this.queue = queue;
         this.ledger = ledger;
         this.networkFault = networkFault;

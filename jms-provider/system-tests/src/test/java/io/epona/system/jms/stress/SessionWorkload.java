@@ -143,7 +143,8 @@ final class SessionWorkload {
     }
 
     private Outcome commit() {
-        CloseStressRound.Call commit = mode == Session.SESSION_TRANSACTED ? endpoint::commit : lastReceived::acknowledge;
+        CloseStressRound.Call commit =
+                mode == Session.SESSION_TRANSACTED ? endpoint::commit : lastReceived::acknowledge;
         ErrorCode code = round.attempt(commit, CloseStressRound.COMMIT_ERRORS);
         if (code == null) {
             return Outcome.CONFIRMED;
