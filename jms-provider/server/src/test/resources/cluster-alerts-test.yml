@@ -1,6 +1,6 @@
 # For `promtool test rules`.
 rule_files:
-  - ../../../../../docs/monitoring/epona-alerts.yml
+  - ../../../../../docs/operations/monitoring/epona-alerts.yml
 tests:
   - name: a healthy follower, a failover and a short restart fire nothing
     interval: 1m

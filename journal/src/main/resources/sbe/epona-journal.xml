@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The journal's own structures; record bodies are opaque to it. See docs/journal-format.md. -->
+<!-- The journal's own structures; record bodies are opaque to it. See docs/internals/journal-format.md. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.epona.journal.codec"
                    id="7667"

@@ -72,12 +72,14 @@ class ExamplesTest {
     void shouldBeStandaloneCurrentLintedAndListed(Path example) throws IOException {
         String pom = Files.readString(example.resolve("pom.xml"));
         String version = "<epona.version>" + System.getProperty("epona.version") + "</epona.version>";
-        String link = "(../examples/" + example.getFileName() + ")";
+        String link = "(../../examples/" + example.getFileName() + ")";
 
         assertFalse(pom.contains("epona-parent"), "has Epona's parent: example=" + example);
         assertTrue(pom.contains(version), "POM lacks " + version + ": example=" + example);
         assertTrue(pom.contains("<arg>-Xlint:all"), "POM lacks -Xlint:all: example=" + example);
-        assertTrue(Files.readString(ROOT.resolve("../docs/examples.md")).contains(link), "examples.md lacks " + link);
+        assertTrue(
+                Files.readString(ROOT.resolve("../docs/guide/examples.md")).contains(link),
+                "examples.md lacks " + link);
     }
 
     private static Path recreate(Path directory) throws IOException {

@@ -13,9 +13,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** The dumps in docs/journal-format.md are what the code writes. */
+/** The dumps in docs/internals/journal-format.md are what the code writes. */
 class DocumentedDumpTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "journal-format.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "internals", "journal-format.md");
     private static final long JOURNAL_ID = 0x0123_4567_89AB_CDEFL;
     private static final long NOW_MS = 1_764_000_000_000L;
 

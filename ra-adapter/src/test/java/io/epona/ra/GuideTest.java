@@ -19,7 +19,7 @@ class GuideTest {
                 "../examples/jakarta-ee/src/main/java/io/epona/sample/OrderBean.java"
             })
     void shouldShowWhatIsTested(String file) throws Exception {
-        String guide = Files.readString(Path.of("..", "docs", "jakarta-ee.md"));
+        String guide = Files.readString(Path.of("..", "docs", "guide", "jakarta-ee.md"));
 
         assertTrue(guide.contains(Files.readString(Path.of(file))), file);
     }

@@ -13,7 +13,7 @@ final class DefaultConfigWriter {
     private static final String HEAD = """
             # Broker configuration, for epona run --config FILE. Commented-out settings show their defaults.
             # An unknown key or an invalid value fails startup.
-            # See configuration.md in the manual.
+            # See docs/reference/configuration.md.
             """;
 
     private static final String DESTINATIONS = """

@@ -12,7 +12,7 @@ public enum UriText {
     /** The classes allowed in received object messages. */
     OBJECT_CLASSES("objectClasses", "additional classes that an `ObjectMessage` may deserialize"),
     /** Certificate. */
-    TLS_CERTIFICATE("tlsCertificate", "client certificate file, see [TLS](tls.md#clients)"),
+    TLS_CERTIFICATE("tlsCertificate", "client certificate file, see [TLS](../operations/tls.md#clients)"),
     /** Name in the broker's certificate. */
     TLS_HOST_NAME("tlsHostName", "name to verify in the broker's certificate, instead of the URI's host"),
     /** Key. */

@@ -131,7 +131,10 @@ class EponaUriTest {
     void shouldBeInTheManual(UriText option) throws IOException {
         String row = String.format("| `%s` | none | text | %s |", option.key(), option.meaning());
 
-        assertTrue(Files.readString(Path.of("../../docs/connection-uri.md")).contains(row), row);
+        assertTrue(
+                Files.readString(Path.of("../../docs/reference/connection-uri.md"))
+                        .contains(row),
+                row);
     }
 
     @ParameterizedTest
@@ -140,6 +143,9 @@ class EponaUriTest {
         String row = String.format(
                 "| `%s` | %d | %s | %s |", option.key(), option.defaultValue(), option.range(), option.meaning());
 
-        assertTrue(Files.readString(Path.of("../../docs/connection-uri.md")).contains(row), row);
+        assertTrue(
+                Files.readString(Path.of("../../docs/reference/connection-uri.md"))
+                        .contains(row),
+                row);
     }
 }

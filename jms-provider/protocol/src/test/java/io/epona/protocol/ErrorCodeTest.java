@@ -16,7 +16,7 @@ class ErrorCodeTest {
 
     @Test
     void shouldListTheSameCodesAsTheManual() throws IOException {
-        List<String> documented = ROW.matcher(Files.readString(Path.of("../../docs/errors.md")))
+        List<String> documented = ROW.matcher(Files.readString(Path.of("../../docs/reference/errors.md")))
                 .results()
                 .map(ErrorCodeTest::describe)
                 .toList();

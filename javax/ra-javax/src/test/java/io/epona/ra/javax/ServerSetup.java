@@ -16,7 +16,7 @@ import org.jboss.arquillian.core.spi.LoadableExtension;
 
 /** Configures WildFly 26 with the script in the manual and starts a broker, before Arquillian starts the server. */
 public final class ServerSetup implements LoadableExtension {
-    private static final Path MANUAL = Path.of("../../docs/javax.md");
+    private static final Path MANUAL = Path.of("../../docs/guide/javax.md");
 
     private Path base;
     private EponaBroker broker;

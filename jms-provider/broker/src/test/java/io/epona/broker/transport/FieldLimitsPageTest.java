@@ -28,13 +28,17 @@ class FieldLimitsPageTest {
         addSchema("../protocol/src/main/resources/sbe/epona-wire.xml", capacities);
         addSchema("src/main/resources/sbe/epona-effects.xml", capacities);
         Map<String, Integer> bounds = new TreeMap<>();
-        for (Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/field-limits.md"))); row.find(); ) {
+        for (Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/internals/field-limits.md")));
+                row.find(); ) {
             for (String field : row.group(1).replace("`", "").split(" ")) {
                 assertNull(bounds.put(field, Integer.valueOf(row.group(2).replace(",", ""))), field);
             }
         }
 
-        assertEquals(Set.of(), missing(capacities, bounds), "bound these fields, and add them to docs/field-limits.md");
+        assertEquals(
+                Set.of(),
+                missing(capacities, bounds),
+                "bound these fields, and add them to docs/internals/field-limits.md");
         assertEquals(Set.of(), missing(bounds, capacities), "no schema has these fields");
         bounds.forEach((field, bound) -> assertTrue(bound <= capacities.get(field), field));
     }

@@ -21,7 +21,7 @@ public enum ConfigKey {
             "http.port",
             "" + (Protocol.DEFAULT_PORT + 1),
             ConfigValueRule.number(-1, 65_535, ""),
-            "HTTP port for [monitoring](monitoring.md) and the console; 0: any free port; -1: disabled. If"
+            "HTTP port for [monitoring](../operations/monitoring.md) and the console; 0: any free port; -1: disabled. If"
                     + " unset and in use, any free port"),
     /** Directory. */
     DATA("data", "epona-data", ConfigValueRule.path(), "data directory, created if missing"),
@@ -32,19 +32,19 @@ public enum ConfigKey {
             "durability",
             "fsync",
             ConfigValueRule.oneOf("fsync", "os", "memory"),
-            "default [durability level](durability.md#levels) of sends, commits and acknowledgements"),
+            "default [durability level](../guide/durability.md#levels) of sends, commits and acknowledgements"),
     /** Users. */
     USERS(
             "users",
             "",
             ConfigValueRule.path(),
-            "[users file](users.md), which enables authentication; without it, all clients are accepted"),
+            "[users file](../operations/authentication.md), which enables authentication; without it, all clients are accepted"),
     /** Permissions file. */
     RIGHTS(
             "rights",
             "",
             ConfigValueRule.path(),
-            "[permissions file](rights.md); without it, every user may send to and receive from any destination"),
+            "[permissions file](../operations/permissions.md); without it, every user may send to and receive from any destination"),
     /** Clients without a user. */
     ANONYMOUS(
             "anonymous",
@@ -53,13 +53,17 @@ public enum ConfigKey {
             "also accept anonymous clients when `users` is set; off by default. Without `users`, `true`"
                     + " confirms that open remote access is intended"),
     /** Audit log. */
-    AUDIT("audit", "", ConfigValueRule.path(), "[audit log](rights.md#audit-log) file; by default, standard error"),
+    AUDIT(
+            "audit",
+            "",
+            ConfigValueRule.path(),
+            "[audit log](../operations/permissions.md#audit-log) file; by default, standard error"),
     /** Certificate. */
     TLS_CERTIFICATE(
             "tls.certificate",
             "",
             ConfigValueRule.path(),
-            "the broker's certificate file, which enables [TLS](tls.md#broker)"),
+            "the broker's certificate file, which enables [TLS](../operations/tls.md#broker)"),
     /** Key. */
     TLS_KEY("tls.key", "", ConfigValueRule.path(), "private key file, if the key is not in `tls.certificate`"),
     /** Password of keys and stores. */
@@ -79,7 +83,7 @@ public enum ConfigKey {
             "tls.clientCertificates",
             "none",
             ConfigValueRule.oneOf("none", "optional", "required"),
-            "whether clients present [certificates](tls.md#client-certificates) (mutual TLS)"),
+            "whether clients present [certificates](../operations/tls.md#client-certificates) (mutual TLS)"),
     /** Trusted CAs for client certificates. */
     TLS_TRUST("tls.trust", "", ConfigValueRule.path(), "truststore: the CAs that may issue client certificates"),
     /** Resume grace period. */
@@ -99,7 +103,7 @@ public enum ConfigKey {
             "limits.heap",
             "0",
             ConfigValueRule.number(0, 1L << 50, "bytes"),
-            "[heap budget](sizing.md) for backlogs, destinations and clients, beyond which producers are"
+            "[heap budget](../operations/sizing.md) for backlogs, destinations and clients, beyond which producers are"
                     + " rejected; 0: half of the heap"),
     /** Memory. */
     MAX_MEMORY(
@@ -149,7 +153,7 @@ public enum ConfigKey {
             "journal.scrubRate",
             "4194304",
             ConfigValueRule.number(0, 1L << 30, "bytes"),
-            "maximum read rate per second of the daily [scrub](integrity.md#scrub); 0: disabled"),
+            "maximum read rate per second of the daily [scrub](../operations/integrity.md#scrub); 0: disabled"),
     /** Saturation. */
     SATURATION_LENGTH(
             "journal.saturationLength",
@@ -161,7 +165,7 @@ public enum ConfigKey {
             "cluster.members",
             "",
             ConfigValueRule.text(),
-            "the [cluster](cluster.md) nodes, such as `host0:7670,host1:7670,host2:7670`; if unset, the broker"
+            "the [cluster](../operations/cluster.md) nodes, such as `host0:7670,host1:7670,host2:7670`; if unset, the broker"
                     + " is standalone"),
     /** Node. */
     CLUSTER_NODE(
@@ -199,7 +203,7 @@ public enum ConfigKey {
             "cluster.tls.certificate",
             "",
             ConfigValueRule.path(),
-            "the node's certificate file, which enables [encryption](cluster.md#encryption) between nodes"),
+            "the node's certificate file, which enables [encryption](../operations/cluster.md#encryption) between nodes"),
     /** Key of the node. */
     CLUSTER_TLS_KEY(
             "cluster.tls.key",

@@ -84,7 +84,7 @@ public enum DestinationKey {
             "retentionMs",
             "0",
             ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "how long consumed messages are retained for [replay](replay.md); 0: no retention, unless"
+            "how long consumed messages are retained for [replay](../guide/replay.md); 0: no retention, unless"
                     + " `retentionBytes` is set"),
     /** Retention size limit. */
     RETENTION_BYTES(
@@ -97,13 +97,13 @@ public enum DestinationKey {
             "indexedProperties",
             "",
             ConfigValueRule.names(),
-            "message properties to [index](search.md#the-index) for search and selectors"),
+            "message properties to [index](../operations/search.md#the-index) for search and selectors"),
     /** Trace. */
     TRACE(
             "trace",
             Tracking.DEFAULT.trace().label(),
             ConfigValueRule.oneWordOf(Tracking.Trace.labels()),
-            "which deliveries are recorded in memory for [message traces](search.md#trace); `sampled`: one in a"
+            "which deliveries are recorded in memory for [message traces](../operations/search.md#trace); `sampled`: one in a"
                     + " hundred");
 
     private final String key;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ServerConfigurationTest {
-    private static final Path MANUAL = Path.of("../../docs/configuration.md");
+    private static final Path MANUAL = Path.of("../../docs/reference/configuration.md");
 
     @TempDir
     Path directory;

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** The files that describe the metrics match the code. */
 class MonitoringFilesTest {
-    private static final Path MANUAL = Path.of("../../docs/monitoring.md");
-    private static final Path CLUSTER_MANUAL = Path.of("../../docs/cluster-monitoring.md");
-    private static final Path FILES = Path.of("../../docs/monitoring");
+    private static final Path MANUAL = Path.of("../../docs/operations/monitoring.md");
+    private static final Path CLUSTER_MANUAL = Path.of("../../docs/operations/cluster-monitoring.md");
+    private static final Path FILES = Path.of("../../docs/operations/monitoring");
     private static final List<String> HISTOGRAMS =
             List.of(PrometheusCollector.SYNC_SECONDS, PrometheusCollector.STAGE_SECONDS);
     private static final Pattern NAME = Pattern.compile("\\bepona_\\w+");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Makes certificates and speaks TLS with them, as the manual shows. */
 class TlsSystemTest {
-    private static final Path MANUAL = Path.of("../../docs/tls.md");
+    private static final Path MANUAL = Path.of("../../docs/operations/tls.md");
 
     @TempDir
     private Path directory;

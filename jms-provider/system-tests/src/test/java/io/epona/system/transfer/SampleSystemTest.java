@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SampleSystemTest {
     private static final int LIMIT_MS = 60_000;
     private static final List<String> TEXTS = List.of("a", "b", "c");
-    private static final Path MANUAL = Path.of("../../docs");
+    private static final Path MANUAL = Path.of("../../docs/guide");
     private static final Pattern QUOTE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern SOURCE_LINK = Pattern.compile("]\\((\\S+?\\.java)\\)");
 
@@ -127,7 +127,8 @@ class SampleSystemTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"transactions.md", "groups.md", "replay.md", "search.md", "schedules.md"})
+    @ValueSource(
+            strings = {"transactions.md", "message-groups.md", "replay.md", "../operations/search.md", "schedules.md"})
     void shouldQuoteOnlyCodeOfTheSourcesThatThePageLinksTo(String file) throws IOException {
         String page = unindented(MANUAL.resolve(file));
         StringBuilder programs = new StringBuilder();

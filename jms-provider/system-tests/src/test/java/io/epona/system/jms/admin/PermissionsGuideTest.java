@@ -23,7 +23,7 @@ class PermissionsGuideTest {
 
     @Test
     void shouldParseTheExampleOfTheManual(@TempDir Path directory) throws Exception {
-        String page = Files.readString(Path.of("../../docs/rights.md"));
+        String page = Files.readString(Path.of("../../docs/operations/permissions.md"));
         int start = page.indexOf(FENCE) + FENCE.length();
         Path file = Files.writeString(
                 directory.resolve("rights.txt"),
