@@ -47,7 +47,8 @@ final class DefaultConfigWriter {
     private static void append(StringBuilder text, String prefix, String row) {
         String[] cells = row.replaceAll("^\\| | \\|$|`", "").split(" \\| ");
         String defaultText = cells[1].equals("none") ? "" : cells[1];
-        String meaning = cells[4].replaceAll("\\[([^]]*)]\\(([^)#]*)[^)]*\\)", "$1 ($2)");
+        String meaning =
+                cells[4].replaceAll("\\[([^]]*)]\\(([^)#]*)[^)]*\\)", "$1 ($2)").replace("(../", "(docs/");
         String allowed = (cells[2] + " " + cells[3]).strip();
         String comment = (meaning + " (" + allowed + ")").replaceAll("(.{1," + WIDTH + "})( |$)", "# $1\n");
         text.append('\n').append(comment).append('#').append(prefix).append(cells[0]);

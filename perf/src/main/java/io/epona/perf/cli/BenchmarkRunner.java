@@ -7,7 +7,7 @@ import io.epona.perf.load.LoadRun;
 import io.epona.perf.machine.HardwareLimits;
 import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.machine.ProcessUsage;
-import io.epona.perf.machine.RunTimestamps;
+import io.epona.perf.machine.RunClock;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.JmsConnectionSupplier;
@@ -58,7 +58,7 @@ final class BenchmarkRunner {
     /** Runs the workload. Not thread-safe. */
     BenchmarkResult run(Workload workload, String label, List<LoadProgressListener> watchers)
             throws ProviderException, IOException, JMSException, InterruptedException {
-        String startedAt = RunTimestamps.timestamp();
+        String startedAt = RunClock.timestamp();
         BrokerUsage usage = new BrokerUsage();
         int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         LoadProgressListener all = tick -> {

@@ -1,6 +1,6 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.RunTimestamps;
+import io.epona.perf.machine.RunClock;
 import io.epona.perf.table.BenchmarkRows;
 import io.epona.perf.table.BenchmarkTableRun;
 import io.epona.perf.table.BenchmarkTableSettings;
@@ -94,7 +94,7 @@ final class BenchmarkTableCommand implements Callable<Integer> {
             return PerfExitCode.DONE;
         }
         PrintWriter err = spec.commandLine().getErr();
-        Path target = out == null ? Path.of("perf-results", RunTimestamps.fileStamp() + "-table") : out;
+        Path target = out == null ? Path.of("perf-results", RunClock.fileStamp() + "-table") : out;
         BenchmarkTableSettings settings = new BenchmarkTableSettings(
                 rows,
                 peers,

@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.machine.MachineDescription;
-import io.epona.perf.machine.RunTimestamps;
+import io.epona.perf.machine.RunClock;
 import io.epona.perf.report.FigureFormat;
 import io.epona.perf.result.ResultJson;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class FigureOutputOptions {
         if (json != null) {
             Map<String, Object> map = new LinkedHashMap<>();
             map.put("format", format);
-            map.put("startedAt", RunTimestamps.timestamp());
+            map.put("startedAt", RunClock.timestamp());
             map.put("arguments", spec.commandLine().getParseResult().originalArgs());
             map.put("figures", figures);
             map.put("provider", provider);

@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.load.LoadProgressListener;
-import io.epona.perf.machine.RunTimestamps;
+import io.epona.perf.machine.RunClock;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.report.BenchmarkTextReport;
 import io.epona.perf.report.LatencyIntervalLog;
@@ -83,7 +83,7 @@ final class RunWorkloadCommand implements Callable<Integer> {
     }
 
     private static Path defaultFile(String name) {
-        return Path.of("perf-results", RunTimestamps.fileStamp() + "-" + name + ".json");
+        return Path.of("perf-results", RunClock.fileStamp() + "-" + name + ".json");
     }
 
     private static Path logBeside(Path file) {

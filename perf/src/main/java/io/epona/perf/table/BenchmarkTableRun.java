@@ -2,7 +2,7 @@ package io.epona.perf.table;
 
 import io.epona.perf.machine.HardwareLimits;
 import io.epona.perf.machine.MachineDescription;
-import io.epona.perf.machine.RunTimestamps;
+import io.epona.perf.machine.RunClock;
 import io.epona.perf.result.ResultJson;
 import io.epona.perf.table.PerformanceGoal.LatencyFloor;
 import java.io.IOException;
@@ -88,7 +88,7 @@ public final class BenchmarkTableRun {
     private Map<String, Object> toMap(List<BenchmarkRowResult> outcomes) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("format", "epona-perf-table/1");
-        map.put("writtenAt", RunTimestamps.timestamp());
+        map.put("writtenAt", RunClock.timestamp());
         map.put("rounds", settings.rounds());
         map.put("warmupS", settings.warmupS());
         map.put("durationS", settings.durationS());

@@ -42,9 +42,9 @@ class ClusterFaultSystemTest {
         String leftOut = available == Needs.PROCESSES
                 ? "network faults and full disks, which need root: " + noNamespaces
                 : "network faults, which need nftables: " + noFirewall;
-        TimestampedOutput.print("logs and data are in " + directory);
+        FaultLogClock.print("logs and data are in " + directory);
         if (available != Needs.NFTABLES) {
-            TimestampedOutput.print("left out: " + leftOut);
+            FaultLogClock.print("left out: " + leftOut);
         }
 
         List<String> failures = new ArrayList<>();
@@ -106,7 +106,7 @@ class ClusterFaultSystemTest {
     private static String readLine(BufferedReader output, Process process) throws IOException {
         CompletableFuture<Void> line = new CompletableFuture<>();
         line.orTimeout(MAX_SILENCE_MINUTES, TimeUnit.MINUTES).exceptionally(timeout -> {
-            TimestampedOutput.print("run hangs and is killed");
+            FaultLogClock.print("run hangs and is killed");
             kill(process);
             return null;
         });

@@ -87,7 +87,7 @@ final class ClusterNodeProcess {
     /** Reports what the test does to this node, also in the node's log. */
     void note(String action) throws IOException {
         lastActionNs = System.nanoTime();
-        TimestampedOutput.print("  " + this + ": " + action);
+        FaultLogClock.print("  " + this + ": " + action);
         Files.writeString(log, "=== " + action + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 

@@ -56,7 +56,7 @@ final class FaultInjector implements ModelBroker {
     private void noteUnplannedFailover() {
         int current = rig.cluster.countLogged(READY);
         if (current != leaderCount) {
-            TimestampedOutput.print("failover without a fault");
+            FaultLogClock.print("failover without a fault");
             hadUnplannedFailover = true;
             leaderCount = current;
             rig.cluster.awaitRejoin();
@@ -81,7 +81,7 @@ final class FaultInjector implements ModelBroker {
 
     private void inject(Fault fault) {
         String title = "fault " + ++count + " " + fault.name();
-        TimestampedOutput.print(title + ": leader=" + rig.leader().number);
+        FaultLogClock.print(title + ": leader=" + rig.leader().number);
         rig.random.setSeed(seeds.nextLong());
         rig.takeLongestPauseMs();
         try {
@@ -98,10 +98,10 @@ final class FaultInjector implements ModelBroker {
             rig.cluster.checkLogs();
             long pauseMs = rig.takeLongestPauseMs();
             table.add(fault, pauseMs, rejoinMs);
-            TimestampedOutput.print(title + " passed: durationMs=" + TimeUnit.NANOSECONDS.toMillis(liftedNs - startNs)
+            FaultLogClock.print(title + " passed: durationMs=" + TimeUnit.NANOSECONDS.toMillis(liftedNs - startNs)
                     + " pauseMs=" + pauseMs + " rejoinMs=" + rejoinMs);
         } catch (Exception | AssertionError e) {
-            TimestampedOutput.print(title + " FAILED: " + e);
+            FaultLogClock.print(title + " FAILED: " + e);
             throw new AssertionError(title + " failed: " + e, e);
         }
         leaderCount = rig.cluster.countLogged(READY);
@@ -110,6 +110,6 @@ final class FaultInjector implements ModelBroker {
     /** The cluster outlives the model's run. */
     @Override
     public void close() {
-        TimestampedOutput.print("model has ended");
+        FaultLogClock.print("model has ended");
     }
 }

@@ -53,7 +53,7 @@ final class FaultModelRun {
             if (!(e.getCause() instanceof ModelViolation) || !injector.hadUnplannedFailover()) {
                 throw e;
             }
-            TimestampedOutput.print("model is inconclusive after a failover without a fault: " + e.getCause());
+            FaultLogClock.print("model is inconclusive after a failover without a fault: " + e.getCause());
         }
     }
 }

@@ -74,7 +74,7 @@ final class FaultRound {
                 .start()) {
             rig.traffic.expectKeptAt(broker.uri());
         }
-        TimestampedOutput.print("round passed: confirmed=" + confirmedCount + " purges="
+        FaultLogClock.print("round passed: confirmed=" + confirmedCount + " purges="
                 + cluster.countLogged("common log dropped") + " resyncs="
                 + cluster.countLogged("has the files of another"));
     }

@@ -31,7 +31,7 @@ final class FaultRun {
             do {
                 seed = FaultModelRun.nextSeed(seed);
                 Path directory = Files.createDirectory(Path.of(arguments[0], "seed-" + seed));
-                TimestampedOutput.print("round starts: " + settings.replay(seed));
+                FaultLogClock.print("round starts: " + settings.replay(seed));
                 new FaultRound(settings, seed, directory, available).run(table, hasTime);
                 if (!FaultSettings.KEEPS_LOGS) {
                     SystemCommands.deleteTree(directory);
@@ -41,7 +41,7 @@ final class FaultRun {
         } catch (Exception | AssertionError e) {
             LOGGER.error("round FAILED", e);
             table.print();
-            TimestampedOutput.print("round FAILED, rerun with " + settings.replay(seed));
+            FaultLogClock.print("round FAILED, rerun with " + settings.replay(seed));
             // The clients of that round are still running.
             System.exit(1);
         }

@@ -49,7 +49,7 @@ class RollingUpgradeSystemTest {
                 jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
         Path directory = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "cluster-faults").toAbsolutePath()), "upgrade");
-        TimestampedOutput.print("logs and data are in " + directory);
+        FaultLogClock.print("logs and data are in " + directory);
         try (ProcessCluster started = new ProcessCluster(directory, false);
                 ReleasedClient oldClient = new ReleasedClient(jars)) {
             cluster = started;
@@ -86,7 +86,7 @@ class RollingUpgradeSystemTest {
             upgrade(leader, cluster.others(leader));
             rejectDowngrade(cluster.others(awaitLeader()).get(0));
             for (LedgerLoad load : loads) {
-                TimestampedOutput.print(
+                FaultLogClock.print(
                         "ledger balances: longestPauseMs=" + load.takeLongestPauseMs() + " confirmed=" + load.finish());
             }
             traffic.expectKeptAt(cluster.uri());

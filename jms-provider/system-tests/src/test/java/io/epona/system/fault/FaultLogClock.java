@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** Prints what a test does with the time of day, by which it can be found in the nodes' logs. */
-final class TimestampedOutput {
-    private TimestampedOutput() {}
+final class FaultLogClock {
+    private FaultLogClock() {}
 
     static void print(String line) {
         System.out.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);

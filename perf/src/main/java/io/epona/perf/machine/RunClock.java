@@ -6,11 +6,11 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 
 /** Wall-clock timestamps for results and file names. */
-public final class RunTimestamps {
+public final class RunClock {
     private static final DateTimeFormatter FILE_NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    private RunTimestamps() {}
+    private RunClock() {}
 
     /** The current time in UTC, to the second. */
     public static String timestamp() {
