@@ -40,6 +40,7 @@
         <module>jms-provider/broker</module>
         <module>cluster-aeron</module>
         <module>jms-provider/server</module>
+        <module>wildfly-extension</module>
         <module>ra-adapter</module>
         <module>javax/client-javax</module>
         <module>javax/ra-javax</module>

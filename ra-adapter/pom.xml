@@ -75,6 +75,13 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <!-- Tested here, in WildFly. -->
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-wildfly</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- Starts the brokers beside which figures are taken. -->
         <dependency>
             <groupId>io.epona</groupId>
@@ -245,6 +252,13 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
+                        <id>locate-extension</id>
+                        <phase>pre-integration-test</phase>
+                        <goals>
+                            <goal>properties</goal>
+                        </goals>
+                    </execution>
+                    <execution>
                         <id>unpack-server</id>
                         <phase>pre-integration-test</phase>
                         <goals>
@@ -285,7 +299,7 @@
                     <reportsDirectory>${project.build.directory}/surefire-reports</reportsDirectory>
                     <classpathDependencyExcludes>org.slf4j:slf4j-jdk14</classpathDependencyExcludes>
                     <includes>
-                        <include>**/WildFlyIT.java</include>
+                        <include>**/WildFly*IT.java</include>
                     </includes>
                     <systemPropertyVariables>
                         <epona.glassfish7>${epona.servers}/glassfish7</epona.glassfish7>
@@ -293,6 +307,7 @@
                         <epona.payara>${epona.servers}/payara6</epona.payara>
                         <epona.liberty>${epona.servers}/wlp</epona.liberty>
                         <epona.wildfly>${epona.servers}/wildfly-${wildfly.version}</epona.wildfly>
+                        <epona.extension>${io.epona:epona-wildfly:jar}</epona.extension>
                         <epona.archives>${project.build.directory}/${project.build.finalName}</epona.archives>
                     </systemPropertyVariables>
                 </configuration>

@@ -42,6 +42,12 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-wildfly</artifactId>
+            <version>${project.version}</version>
+            <scope>provided</scope>
+        </dependency>
         <!-- With it, the tests have nearly all classes of ours. -->
         <dependency>
             <groupId>io.epona</groupId>

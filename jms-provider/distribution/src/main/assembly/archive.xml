@@ -51,6 +51,24 @@
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>
+        <fileSet>
+            <directory>${epona.root}/wildfly-extension/src/main/installer</directory>
+            <outputDirectory>jakarta-ee/wildfly</outputDirectory>
+            <includes>
+                <include>*.sh</include>
+            </includes>
+            <fileMode>0755</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <fileSet>
+            <directory>${epona.root}/wildfly-extension/src/main/installer</directory>
+            <outputDirectory>jakarta-ee/wildfly</outputDirectory>
+            <excludes>
+                <exclude>*.sh</exclude>
+            </excludes>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
     </fileSets>
     <dependencySets>
         <dependencySet>
@@ -64,6 +82,17 @@
             <scope>provided</scope>
             <includes>
                 <include>io.epona:epona-ra:rar</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
+        <dependencySet>
+            <outputDirectory>jakarta-ee/wildfly</outputDirectory>
+            <scope>provided</scope>
+            <includes>
+                <include>io.epona:epona-wildfly</include>
             </includes>
             <useProjectArtifact>false</useProjectArtifact>
             <useStrictFiltering>true</useStrictFiltering>

@@ -81,6 +81,11 @@
                 <config-property-name>name</config-property-name>
                 <config-property-type>java.lang.String</config-property-type>
             </config-property>
+            <config-property>
+                <description>The same as name. Liberty sets it from a JMSDestinationDefinition.</description>
+                <config-property-name>destinationName</config-property-name>
+                <config-property-type>java.lang.String</config-property-type>
+            </config-property>
         </adminobject>
         <adminobject>
             <adminobject-interface>jakarta.jms.Topic</adminobject-interface>
@@ -88,6 +93,11 @@
             <config-property>
                 <description>The topic's name at the broker.</description>
                 <config-property-name>name</config-property-name>
+                <config-property-type>java.lang.String</config-property-type>
+            </config-property>
+            <config-property>
+                <description>The same as name. Liberty sets it from a JMSDestinationDefinition.</description>
+                <config-property-name>destinationName</config-property-name>
                 <config-property-type>java.lang.String</config-property-type>
             </config-property>
         </adminobject>

@@ -1,5 +1,6 @@
 package io.epona.ra;
 
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.UriOption;
@@ -23,6 +24,10 @@ record Account(String url, String userName, String password) {
             "[?&]" + UriText.CLIENT_ID.key() + "=[^&]*$|(?<=[?&])" + UriText.CLIENT_ID.key() + "=[^&]*&");
 
     private static final Account LOCAL = new Account(new EponaXAConnectionFactory().uri(), null, null);
+
+    static Account of(EponaConnectionFactory factory) {
+        return new Account(factory.getUrl(), factory.getUserName(), factory.getPassword());
+    }
 
     /** This one, with what it does not say taken from the other; user and password belong together. */
     Account or(Account other) {
@@ -83,6 +88,11 @@ record Account(String url, String userName, String password) {
         // A server's transaction manager hears of a rollback from each call alike, and asks for more of them.
         Account prompt = with(UriOption.EARLY_BRANCH_ENDS.key(), "1");
         return new EponaXAConnectionFactory(prompt.url, userName, password).with(runtime);
+    }
+
+    /** As {@link #factory}, for connections that no server manages. */
+    EponaConnectionFactory localFactory(EponaRuntime runtime) {
+        return new EponaConnectionFactory(url, userName, password).with(runtime);
     }
 
     /** Without the password. */

@@ -22,6 +22,16 @@ public final class AdministeredQueue implements Queue, ConfiguredDestination, Se
         name = newName;
     }
 
+    /** The same as {@link #getName}. */
+    public String getDestinationName() {
+        return name;
+    }
+
+    /** The same as {@link #setName}, for Liberty's {@code @JMSDestinationDefinition}. */
+    public void setDestinationName(String newName) {
+        name = newName;
+    }
+
     @Override
     public String getQueueName() {
         return name;

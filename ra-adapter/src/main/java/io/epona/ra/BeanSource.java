@@ -6,6 +6,7 @@ import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -99,10 +100,14 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
     }
 
     private static EponaDestination asOwn(Object found) {
-        if (found instanceof ConfiguredDestination configured) {
-            return configured.destination();
+        try {
+            return found instanceof Destination given
+                            && ConfiguredDestination.resolve(given) instanceof EponaDestination own
+                    ? own
+                    : null;
+        } catch (JMSException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return found instanceof EponaDestination own ? own : null;
     }
 
     int sessionCount() {

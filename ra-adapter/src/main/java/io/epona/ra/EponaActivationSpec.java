@@ -1,5 +1,6 @@
 package io.epona.ra;
 
+import io.epona.jms.EponaConnectionFactory;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.InvalidPropertyException;
@@ -85,12 +86,15 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
             return;
         }
         Object found = BeanSource.lookUp("connection factory", connectionFactoryLookup);
-        if (!(found instanceof AccountSource own)) {
+        if (found instanceof EponaConnectionFactory unmanaged) {
+            factory = () -> Account.of(unmanaged);
+        } else if (found instanceof AccountSource own) {
+            factory = own;
+        } else {
             throw new InvalidPropertyException("not a connection factory of Epona: name one of Epona's adapter:"
                     + " connectionFactoryLookup=" + connectionFactoryLookup + " class="
                     + found.getClass().getName());
         }
-        factory = own;
     }
 
     /** The broker and the user whose messages the bean gets. */

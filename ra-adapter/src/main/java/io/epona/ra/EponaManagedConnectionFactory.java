@@ -100,7 +100,7 @@ public final class EponaManagedConnectionFactory
         return (adapter == null ? here : here.or(adapter.account())).orLocal();
     }
 
-    private EponaRuntime runtime() {
+    EponaRuntime runtime() {
         return adapter == null ? null : adapter.runtime();
     }
 
@@ -173,7 +173,12 @@ public final class EponaManagedConnectionFactory
         if (request == null) {
             return account.withClientId(null);
         }
-        return ActivationCheck.isEmpty(clientId) ? account : account.withClientId(clientId);
+        String id = clientIdOf(request);
+        return ActivationCheck.isEmpty(id) ? account : account.withClientId(id);
+    }
+
+    String clientIdOf(ConnectionRequestInfo request) {
+        return request instanceof SignOn signOn && signOn.clientId() != null ? signOn.clientId() : clientId;
     }
 
     /** Container-managed sign-on gives a subject, the application a request; recovery may give neither. */

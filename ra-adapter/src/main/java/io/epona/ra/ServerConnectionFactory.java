@@ -41,41 +41,58 @@ public final class ServerConnectionFactory
 
     private final EponaManagedConnectionFactory factory;
     private final ConnectionManager connections;
+    private final SignOn defaults;
     private final transient ConnectionSource source;
     /** Set by the server, for its naming service. */
     private Reference reference;
 
     ServerConnectionFactory(EponaManagedConnectionFactory factory, ConnectionManager connections) {
+        this(factory, connections, SignOn.NONE);
+    }
+
+    private ServerConnectionFactory(
+            EponaManagedConnectionFactory factory, ConnectionManager connections, SignOn defaults) {
         this.factory = factory;
+        this.defaults = defaults;
         this.connections = connections;
         this.source = new ConnectionSource(factory, connections, factory::transactions);
     }
 
     private Object readResolve() {
-        ServerConnectionFactory copy = new ServerConnectionFactory(factory, connections);
+        ServerConnectionFactory copy = with(defaults);
         copy.reference = reference;
         return copy;
     }
 
+    /** A factory on the same pool, with its own user and client id. */
+    ServerConnectionFactory with(SignOn newDefaults) {
+        return new ServerConnectionFactory(factory, connections, newDefaults);
+    }
+
+    /** A factory for the same broker and user, whose connections are neither pooled nor enlisted. */
+    ConnectionFactory unmanaged() {
+        return account().localFactory(factory.runtime());
+    }
+
     private ConnectionHandle connection(SignOn signOn, Kind kind) {
-        return new ConnectionHandle(source, signOn, kind, factory.getClientId());
+        return new ConnectionHandle(source, signOn, kind, factory.clientIdOf(signOn));
     }
 
     @Override
     public Account account() {
-        return factory.account();
+        return defaults.applyTo(factory.account());
     }
 
     /** A wrong password shows here, as the specification wants it, although only a session needs a connection. */
     private SignOn check(String userName, String password) throws JMSException {
-        SignOn signOn = new SignOn(userName, password);
+        SignOn signOn = defaults.withUser(userName, password);
         source.authenticate(signOn);
         return signOn;
     }
 
     @Override
     public Connection createConnection() {
-        return connection(SignOn.NONE, Kind.ANY);
+        return connection(defaults, Kind.ANY);
     }
 
     @Override
@@ -85,7 +102,7 @@ public final class ServerConnectionFactory
 
     @Override
     public QueueConnection createQueueConnection() {
-        return connection(SignOn.NONE, Kind.QUEUES);
+        return connection(defaults, Kind.QUEUES);
     }
 
     @Override
@@ -95,7 +112,7 @@ public final class ServerConnectionFactory
 
     @Override
     public TopicConnection createTopicConnection() {
-        return connection(SignOn.NONE, Kind.TOPICS);
+        return connection(defaults, Kind.TOPICS);
     }
 
     @Override
@@ -105,7 +122,7 @@ public final class ServerConnectionFactory
 
     @Override
     public XAConnection createXAConnection() {
-        return connection(SignOn.NONE, Kind.ANY);
+        return connection(defaults, Kind.ANY);
     }
 
     @Override
@@ -115,7 +132,7 @@ public final class ServerConnectionFactory
 
     @Override
     public XAQueueConnection createXAQueueConnection() {
-        return connection(SignOn.NONE, Kind.QUEUES);
+        return connection(defaults, Kind.QUEUES);
     }
 
     @Override
@@ -125,7 +142,7 @@ public final class ServerConnectionFactory
 
     @Override
     public XATopicConnection createXATopicConnection() {
-        return connection(SignOn.NONE, Kind.TOPICS);
+        return connection(defaults, Kind.TOPICS);
     }
 
     @Override
@@ -140,7 +157,7 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(int sessionMode) {
-        return connection(SignOn.NONE, Kind.ANY).asContext(sessionMode);
+        return connection(defaults, Kind.ANY).asContext(sessionMode);
     }
 
     @Override
@@ -150,17 +167,17 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return connection(new SignOn(userName, password), Kind.ANY).asContext(sessionMode);
+        return connection(defaults.withUser(userName, password), Kind.ANY).asContext(sessionMode);
     }
 
     @Override
     public XAJMSContext createXAContext() {
-        return connection(SignOn.NONE, Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+        return connection(defaults, Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override
     public XAJMSContext createXAContext(String userName, String password) {
-        return connection(new SignOn(userName, password), Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+        return connection(defaults.withUser(userName, password), Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override

@@ -1,10 +1,20 @@
 package io.epona.ra;
 
 import jakarta.resource.spi.ConnectionRequestInfo;
+import java.io.Serializable;
 
-/** Whom the application names; null and null if it leaves that to the server. */
-record SignOn(String userName, String password) implements ConnectionRequestInfo {
-    static final SignOn NONE = new SignOn(null, null);
+/** The user and client id that an application asks for, in a call or a definition. Null leaves a part to the server. */
+record SignOn(String userName, String password, String clientId) implements ConnectionRequestInfo, Serializable {
+    static final SignOn NONE = new SignOn(null, null, null);
+
+    SignOn withUser(String newUserName, String newPassword) {
+        return new SignOn(newUserName, newPassword, clientId);
+    }
+
+    Account applyTo(Account configured) {
+        Account account = new Account(null, userName, password).or(configured);
+        return clientId == null ? account : account.withClientId(clientId);
+    }
 
     @Override
     public String toString() {

@@ -41,21 +41,34 @@ public final class ServerObserver {
         shop = new Shop(settings(webPort));
         shop.startBroker();
         shop.prepare();
-        shop.startServer("-Djboss.management.http.port=" + port, "-Djboss.http.port=" + webPort);
         Path directory = shop.serverDirectory();
+        if (isWildFly()) {
+            new WildFlyInstaller(directory).run(directory, System.getProperty(HOME));
+        }
+        shop.startServer("-Djboss.management.http.port=" + port, "-Djboss.http.port=" + webPort);
         System.setProperty("epona.directory", directory.toString());
         System.setProperty("epona.administration", administration(directory.resolve(DOMAIN), port));
+    }
+
+    private static boolean isWildFly() {
+        return "wildfly".equals(System.getProperty("arquillian.launch"));
     }
 
     private ServerDemoSettings settings(int webPort) throws IOException {
         ServerDemoSettings plain = WildFlyIT.settings(HOME, System.getProperty("epona.configuration"), 0);
         Path file = plain.configuration();
         Path further = file.resolveSibling("arquillian").resolve(file.getFileName());
-        if (!Files.exists(further)) {
+        if (isWildFly()) {
+            // The installer does all but the sample's database.
+            String script = Files.readString(file);
+            Files.writeString(configured, "embed-server\n" + script.substring(script.indexOf("# Only for the sample")));
+        } else if (Files.exists(further)) {
+            Files.writeString(
+                    configured,
+                    CrashIT.join(file, Files.readString(further).replace("9080", Integer.toString(webPort))));
+        } else {
             return plain;
         }
-        Files.writeString(
-                configured, CrashIT.join(file, Files.readString(further).replace("9080", Integer.toString(webPort))));
         return new ServerDemoSettings(
                 plain.mainClass(), plain.home(), configured, plain.adapter(), plain.application(), plain.orders());
     }

@@ -192,6 +192,19 @@ class ArchiveTest {
     }
 
     @Test
+    void shouldInstallIntoWildFlyFromWhereItWasUnpacked() throws IOException, InterruptedException {
+        Path cli = Files.createDirectories(scratch.resolve("wildfly/bin")).resolve("jboss-cli.sh");
+        assertTrue(Files.writeString(cli, "#!/bin/sh\n").toFile().setExecutable(true));
+        Path configuration = Files.createDirectories(scratch.resolve("wildfly/standalone/configuration"));
+        Files.createFile(configuration.resolve("standalone.xml"));
+
+        Command.run(scratch, home.resolve("jakarta-ee/wildfly/install.sh").toString(), "wildfly");
+
+        assertTrue(Files.exists(scratch.resolve("wildfly/standalone/deployments/epona.rar")));
+        assertTrue(Files.exists(scratch.resolve("wildfly/modules/io/epona/wildfly/main/epona-wildfly.jar")));
+    }
+
+    @Test
     void shouldHaveWhatTheImageTakes() throws IOException {
         for (String line : Files.readAllLines(home.resolve("Containerfile"))) {
             String[] words = line.split(" ");

@@ -4,6 +4,8 @@ import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import jakarta.jms.Queue;
+import jakarta.jms.Topic;
 
 /**
  * A queue or topic that an application server has made as a bean and given its name afterwards. The client takes the
@@ -14,13 +16,23 @@ public interface ConfiguredDestination extends Destination {
     EponaDestination destination();
 
     /**
-     * What a given destination stands for, which is mostly itself.
+     * What a given destination stands for, which is mostly itself. GlassFish, Payara and Liberty bind an object of their own
+     * provider for each {@code @JMSDestinationDefinition} that names no adapter; it stands for the destination of the same name.
      *
      * @throws jakarta.jms.InvalidDestinationException if it was configured without a valid name
      */
     static Destination resolve(Destination given) throws JMSException {
         try {
-            return given instanceof ConfiguredDestination configured ? configured.destination() : given;
+            if (given instanceof ConfiguredDestination configured) {
+                return configured.destination();
+            }
+            return switch (given == null ? "" : given.getClass().getName()) {
+                case "com.sun.messaging.Queue", "com.ibm.ws.sib.api.jms.impl.JmsQueueImpl" ->
+                    new EponaQueue(((Queue) given).getQueueName());
+                case "com.sun.messaging.Topic", "com.ibm.ws.sib.api.jms.impl.JmsTopicImpl" ->
+                    new EponaTopic(((Topic) given).getTopicName());
+                default -> given;
+            };
         } catch (IllegalArgumentException e) {
             throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
         }
