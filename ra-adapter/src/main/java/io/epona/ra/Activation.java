@@ -8,6 +8,7 @@ import jakarta.jms.XAConnection;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.UnavailableException;
+import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -148,11 +149,31 @@ final class Activation {
         return source.isUnbound() && lookupsLeft > 0;
     }
 
-    private void lookUpAgain() throws NamingException, InvalidPropertyException {
+    private void lookUpAgain() throws NamingException, ResourceException {
         lookupsLeft--;
-        source = BeanSource.of(spec, declared);
+        source = BeanSource.hasScopedName(spec, declared) ? lookUpInBean() : BeanSource.of(spec, declared);
         if (!source.isUnbound()) {
             close();
+        }
+    }
+
+    /**
+     * GlassFish binds an application client's {@code java:app} names after it has activated the beans. An empty delivery gives
+     * this thread the bean's naming context there.
+     */
+    private BeanSource lookUpInBean() throws NamingException, ResourceException {
+        MessageEndpoint endpoint = endpoints.createEndpoint(null);
+        try {
+            endpoint.beforeDelivery(BeanSession.ON_MESSAGE);
+            try {
+                return BeanSource.of(spec, declared);
+            } finally {
+                endpoint.afterDelivery();
+            }
+        } catch (NoSuchMethodException e) {
+            throw new ResourceException("bean is no MessageListener", e);
+        } finally {
+            endpoint.release();
         }
     }
 

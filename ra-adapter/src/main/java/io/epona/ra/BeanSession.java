@@ -19,7 +19,7 @@ import javax.transaction.xa.XAResource;
  * server says so, each message belongs to a transaction, which the server begins and ends.
  */
 final class BeanSession implements MessageListener {
-    private static final Method ON_MESSAGE = onMessageMethod();
+    static final Method ON_MESSAGE = onMessageMethod();
 
     private final MessageEndpointFactory endpoints;
     private final String bean;

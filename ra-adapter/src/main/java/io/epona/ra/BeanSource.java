@@ -12,6 +12,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.resource.spi.InvalidPropertyException;
+import java.util.stream.Stream;
 import javax.naming.InitialContext;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
@@ -48,6 +49,12 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
                     + ActivationCheck.TOPIC + ": destination=" + found);
         }
         return source;
+    }
+
+    /** Whether only a thread with the bean's naming context can look the destination up. */
+    static boolean hasScopedName(EponaActivationSpec spec, BeanDeclaration bean) {
+        return Stream.of(spec.getDestinationLookup(), spec.getDestination(), bean.mappedName())
+                .anyMatch(name -> name != null && name.matches("java:(app|module|comp)/.*"));
     }
 
     private static BeanSource resolve(EponaActivationSpec spec, BeanDeclaration bean, String subscription)

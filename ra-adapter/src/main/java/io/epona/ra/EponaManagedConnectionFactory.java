@@ -21,6 +21,8 @@ import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
 import javax.security.auth.Subject;
 
 /**
@@ -112,10 +114,21 @@ public final class EponaManagedConnectionFactory
     @Override
     public Object createConnectionFactory(ConnectionManager connectionManager) throws ResourceException {
         checkAccount();
-        if (adapter != null) {
+        if (isInApplicationClient()) {
+            return accountOf(null, SignOn.NONE).localFactory(runtime());
+        } else if (adapter != null) {
             adapter.beanResources().addPool(account(), connectionManager);
         }
         return new ServerConnectionFactory(this, connectionManager);
+    }
+
+    /** GlassFish runs the adapter in its application client container, where the whole API is allowed. */
+    private static boolean isInApplicationClient() {
+        try {
+            return Boolean.TRUE.equals(InitialContext.doLookup("java:comp/InAppClientContainer"));
+        } catch (NamingException e) {
+            return false;
+        }
     }
 
     /** For use outside a server: the rules of a server apply, but connections are neither pooled nor enlisted. */

@@ -90,9 +90,15 @@ final class Bean implements MessageEndpointFactory {
 
         @Override
         public void beforeDelivery(Method method) throws ResourceException {
+            ServerNaming.enterBean();
+            if (transactions == null) {
+                return;
+            }
             try {
                 transactions.begin();
-                transactions.getTransaction().enlistResource(resource);
+                if (resource != null) {
+                    transactions.getTransaction().enlistResource(resource);
+                }
             } catch (jakarta.transaction.NotSupportedException | SystemException | RollbackException e) {
                 throw new ResourceException(e);
             }
@@ -120,6 +126,10 @@ final class Bean implements MessageEndpointFactory {
 
         @Override
         public void afterDelivery() throws ResourceException {
+            ServerNaming.leaveBean();
+            if (transactions == null) {
+                return;
+            }
             try {
                 if (transactions.getStatus() == jakarta.transaction.Status.STATUS_MARKED_ROLLBACK) {
                     transactions.rollback();

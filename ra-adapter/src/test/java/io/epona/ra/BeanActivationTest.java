@@ -270,6 +270,17 @@ class BeanActivationTest {
     }
 
     @Test
+    void shouldFindAnApplicationsNameThatIsBoundAfterActivation() throws Exception {
+        spec.setDestinationLookup("java:app/jms/in");
+        activate();
+        awaitLogged("bean gets no messages");
+
+        ServerNaming.bind("java:app/jms/in", ORDERS);
+
+        assertDelivers(ORDERS);
+    }
+
+    @Test
     void shouldRejectWhatWaitingCannotFix() {
         assertRejected("set destination or destinationLookup");
 

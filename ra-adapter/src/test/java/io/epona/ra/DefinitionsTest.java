@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.ra.outbound.UnpooledConnections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -55,6 +56,23 @@ class DefinitionsTest {
                 "add a connection definition",
                 () -> Definitions.connectionFactory(
                         configured, Map.of("properties", Map.of("url", "epona://127.0.0.1:2"))));
+    }
+
+    @Test
+    void shouldGiveAnApplicationClientTheWholeApi() throws Exception {
+        EponaManagedConnectionFactory factory = new EponaManagedConnectionFactory();
+        factory.setUrl(configured.getUrl());
+        factory.setClientId("desk");
+        ServerNaming.install();
+        try {
+            ServerNaming.bind("java:comp/InAppClientContainer", true);
+
+            Object created = factory.createConnectionFactory(new UnpooledConnections());
+
+            assertEquals(configured.getUrl() + "?clientId=desk", ((EponaConnectionFactory) created).getUrl());
+        } finally {
+            ServerNaming.uninstall();
+        }
     }
 
     @Test

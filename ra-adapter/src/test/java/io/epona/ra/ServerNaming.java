@@ -12,6 +12,7 @@ import javax.naming.spi.InitialContextFactory;
 /** A server's JNDI. As in WildFly, only the thread that deploys an application sees its {@code java:} names. */
 public final class ServerNaming implements InitialContextFactory {
     private static final Map<String, Supplier<Object>> BINDINGS = new ConcurrentHashMap<>();
+    private static final ThreadLocal<Boolean> IN_BEAN = new ThreadLocal<>();
 
     /** Makes it the JVM's naming service until {@link #uninstall}. */
     static void install() {
@@ -20,7 +21,20 @@ public final class ServerNaming implements InitialContextFactory {
 
     static void bind(String name, Object value) {
         Thread deployer = Thread.currentThread();
-        BINDINGS.put(name, () -> !name.startsWith("java:") || Thread.currentThread() == deployer ? value : null);
+        BINDINGS.put(
+                name,
+                () -> !name.startsWith("java:") || Thread.currentThread() == deployer || IN_BEAN.get() != null
+                        ? value
+                        : null);
+    }
+
+    /** Gives the thread the bean's names until {@link #leaveBean}, as GlassFish does for a delivery. */
+    static void enterBean() {
+        IN_BEAN.set(true);
+    }
+
+    static void leaveBean() {
+        IN_BEAN.remove();
     }
 
     static void uninstall() {
