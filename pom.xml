@@ -42,6 +42,7 @@
         <module>jms-provider/demo</module>
         <module>jms-provider/server</module>
         <module>jms-provider/system-tests</module>
+        <module>wildfly-extension</module>
         <module>ra-adapter</module>
         <module>javax/client-javax</module>
         <module>javax/ra-javax</module>

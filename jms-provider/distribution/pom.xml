@@ -42,6 +42,12 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-wildfly</artifactId>
+            <version>${project.version}</version>
+            <scope>provided</scope>
+        </dependency>
         <!-- Puts nearly all of Epona's classes on the test class path. -->
         <dependency>
             <groupId>io.epona</groupId>

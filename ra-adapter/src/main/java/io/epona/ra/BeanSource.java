@@ -6,11 +6,13 @@ import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.resource.spi.InvalidPropertyException;
+import java.util.stream.Stream;
 import javax.naming.InitialContext;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
@@ -47,6 +49,12 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
                     + ActivationCheck.TOPIC + ": destination=" + found);
         }
         return source;
+    }
+
+    /** Whether only a thread with the bean's naming context can look the destination up. */
+    static boolean hasScopedName(EponaActivationSpec spec, BeanDeclaration bean) {
+        return Stream.of(spec.getDestinationLookup(), spec.getDestination(), bean.mappedName())
+                .anyMatch(name -> name != null && name.matches("java:(app|module|comp)/.*"));
     }
 
     private static BeanSource resolve(EponaActivationSpec spec, BeanDeclaration bean, String subscription)
@@ -99,10 +107,14 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
     }
 
     private static EponaDestination asOwn(Object found) {
-        if (found instanceof ConfiguredDestination configured) {
-            return configured.destination();
+        try {
+            return found instanceof Destination given
+                            && ConfiguredDestination.resolve(given) instanceof EponaDestination own
+                    ? own
+                    : null;
+        } catch (JMSException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return found instanceof EponaDestination own ? own : null;
     }
 
     int sessionCount() {

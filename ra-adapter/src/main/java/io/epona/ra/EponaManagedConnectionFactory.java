@@ -21,6 +21,8 @@ import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
 import javax.security.auth.Subject;
 
 /**
@@ -100,7 +102,7 @@ public final class EponaManagedConnectionFactory
         return (adapter == null ? here : here.or(adapter.account())).orLocal();
     }
 
-    private EponaRuntime runtime() {
+    EponaRuntime runtime() {
         return adapter == null ? null : adapter.runtime();
     }
 
@@ -112,10 +114,21 @@ public final class EponaManagedConnectionFactory
     @Override
     public Object createConnectionFactory(ConnectionManager connectionManager) throws ResourceException {
         checkAccount();
-        if (adapter != null) {
+        if (isInApplicationClient()) {
+            return accountOf(null, SignOn.NONE).localFactory(runtime());
+        } else if (adapter != null) {
             adapter.beanResources().addPool(account(), connectionManager);
         }
         return new ServerConnectionFactory(this, connectionManager);
+    }
+
+    /** GlassFish runs the adapter in its application client container, where the whole API is allowed. */
+    private static boolean isInApplicationClient() {
+        try {
+            return Boolean.TRUE.equals(InitialContext.doLookup("java:comp/InAppClientContainer"));
+        } catch (NamingException e) {
+            return false;
+        }
     }
 
     /** For use outside a server: the rules of a server apply, but connections are neither pooled nor enlisted. */
@@ -173,7 +186,12 @@ public final class EponaManagedConnectionFactory
         if (request == null) {
             return account.withClientId(null);
         }
-        return ActivationCheck.isEmpty(clientId) ? account : account.withClientId(clientId);
+        String id = clientIdOf(request);
+        return ActivationCheck.isEmpty(id) ? account : account.withClientId(id);
+    }
+
+    String clientIdOf(ConnectionRequestInfo request) {
+        return request instanceof SignOn signOn && signOn.clientId() != null ? signOn.clientId() : clientId;
     }
 
     /** Container-managed sign-on gives a subject, the application a request; recovery may give neither. */

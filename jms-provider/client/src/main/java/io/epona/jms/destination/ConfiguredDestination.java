@@ -4,6 +4,8 @@ import io.epona.jms.errors.JmsErrors;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import jakarta.jms.Queue;
+import jakarta.jms.Topic;
 
 /**
  * A queue or topic that an application server has created as a JavaBean and named afterwards. The client substitutes
@@ -14,13 +16,23 @@ public interface ConfiguredDestination extends Destination {
     EponaDestination destination();
 
     /**
-     * Returns the destination that the given one represents, which is usually itself.
+     * Returns the destination that the given one represents, usually itself. GlassFish, Payara and Liberty bind an object of their own
+     * provider for each {@code @JMSDestinationDefinition} that names no adapter; it stands for the destination of the same name.
      *
      * @throws jakarta.jms.InvalidDestinationException if it was configured without a valid name
      */
     static Destination resolve(Destination given) throws JMSException {
         try {
-            return given instanceof ConfiguredDestination configured ? configured.destination() : given;
+            if (given instanceof ConfiguredDestination configured) {
+                return configured.destination();
+            }
+            return switch (given == null ? "" : given.getClass().getName()) {
+                case "com.sun.messaging.Queue", "com.ibm.ws.sib.api.jms.impl.JmsQueueImpl" ->
+                    new EponaQueue(((Queue) given).getQueueName());
+                case "com.sun.messaging.Topic", "com.ibm.ws.sib.api.jms.impl.JmsTopicImpl" ->
+                    new EponaTopic(((Topic) given).getTopicName());
+                default -> given;
+            };
         } catch (IllegalArgumentException e) {
             throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
         }
