@@ -201,7 +201,7 @@ class ArchiveTest {
         Path configuration = Files.createDirectories(scratch.resolve("wildfly/standalone/configuration"));
         Files.createFile(configuration.resolve("standalone.xml"));
 
-        Command.run(scratch, home.resolve("jakarta-ee/wildfly/install.sh").toString(), "wildfly");
+        ShellCommand.run(scratch, home.resolve("jakarta-ee/wildfly/install.sh").toString(), "wildfly");
 
         assertTrue(Files.exists(scratch.resolve("wildfly/standalone/deployments/epona.rar")));
         assertTrue(Files.exists(scratch.resolve("wildfly/modules/io/epona/wildfly/main/epona-wildfly.jar")));
