@@ -3,6 +3,7 @@ package io.epona.ra.javax;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,19 @@ class WrongServerIT {
     void shouldRejectTheJakartaAdapterInAJavaEe8Server() throws Exception {
         assertRejected(
                 "epona.wildfly26", "epona.jakartaAdapter", "IJ010061: Unexpected element: resourceadapter-version");
+    }
+
+    @Test
+    void shouldNameTheRemedyWhenTheInstallerIsGivenAJavaEe8Server() throws Exception {
+        String script = "../../wildfly-extension/src/main/installer/install.sh";
+        Process installer = new ProcessBuilder("sh", script, System.getProperty("epona.wildfly26"))
+                .redirectErrorStream(true)
+                .start();
+
+        String output = new String(installer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertNotEquals(0, installer.waitFor(), output);
+        assertTrue(output.contains("this is a Java EE 8 server (javax.*): deploy epona-ra-javax"), output);
     }
 
     private void assertRejected(String server, String adapter, String error) throws Exception {
