@@ -28,7 +28,7 @@ import org.jboss.staxmapper.XMLElementWriter;
 import org.jboss.staxmapper.XMLExtendedStreamReader;
 import org.jboss.staxmapper.XMLExtendedStreamWriter;
 
-/** The subsystem {@code epona}. It has no attributes, and only adds the {@link DefinitionProcessor}. */
+/** The subsystem {@code epona}. It has no attributes, and only adds the {@code DefinitionProcessor}. */
 public final class EponaExtension implements Extension {
     private static final String NAME = "epona";
     private static final String NAMESPACE = "urn:io.epona:wildfly:1.0";
