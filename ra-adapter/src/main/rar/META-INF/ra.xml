@@ -12,12 +12,12 @@
     <resourceadapter>
         <resourceadapter-class>io.epona.ra.EponaResourceAdapter</resourceadapter-class>
         <config-property>
-            <description>The connection URI, as epona://host1:7667,host2:7667. Default: a broker with default settings on this machine.</description>
+            <description>The connection URI, such as epona://host1:7667,host2:7667. Default: a local broker with default settings.</description>
             <config-property-name>url</config-property-name>
             <config-property-type>java.lang.String</config-property-type>
         </config-property>
         <config-property>
-            <description>The user, if the broker has users.</description>
+            <description>The user name, if the broker requires authentication.</description>
             <config-property-name>userName</config-property-name>
             <config-property-type>java.lang.String</config-property-type>
         </config-property>
@@ -31,12 +31,12 @@
             <connection-definition>
                 <managedconnectionfactory-class>io.epona.ra.EponaManagedConnectionFactory</managedconnectionfactory-class>
                 <config-property>
-                    <description>The connection URI, as epona://host1:7667,host2:7667. Default: that of the adapter.</description>
+                    <description>The connection URI, such as epona://host1:7667,host2:7667. Default: the resource adapter's URI.</description>
                     <config-property-name>url</config-property-name>
                     <config-property-type>java.lang.String</config-property-type>
                 </config-property>
                 <config-property>
-                    <description>The user, if the broker has users.</description>
+                    <description>The user name, if the broker requires authentication.</description>
                     <config-property-name>userName</config-property-name>
                     <config-property-type>java.lang.String</config-property-type>
                 </config-property>
@@ -47,7 +47,7 @@
                     <config-property-confidential>true</config-property-confidential>
                 </config-property>
                 <config-property>
-                    <description>The JMS client id. Only one connection can have it: set the size of the pool to 1.</description>
+                    <description>The JMS client id. It is exclusive to one connection, so set the pool size to 1.</description>
                     <config-property-name>clientId</config-property-name>
                     <config-property-type>java.lang.String</config-property-type>
                 </config-property>
@@ -82,7 +82,7 @@
                 <config-property-type>java.lang.String</config-property-type>
             </config-property>
             <config-property>
-                <description>The same as name. Liberty sets it from a JMSDestinationDefinition.</description>
+                <description>An alias of name. Liberty sets it from a JMSDestinationDefinition.</description>
                 <config-property-name>destinationName</config-property-name>
                 <config-property-type>java.lang.String</config-property-type>
             </config-property>
@@ -96,7 +96,7 @@
                 <config-property-type>java.lang.String</config-property-type>
             </config-property>
             <config-property>
-                <description>The same as name. Liberty sets it from a JMSDestinationDefinition.</description>
+                <description>An alias of name. Liberty sets it from a JMSDestinationDefinition.</description>
                 <config-property-name>destinationName</config-property-name>
                 <config-property-type>java.lang.String</config-property-type>
             </config-property>

@@ -12,14 +12,14 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Where to connect, and as whom. A part that is null was not said.
+ * The broker URI and credentials for a connection. A null component is not set.
  *
  * @param url the connection URI
  * @param userName the user; null or empty for none
  * @param password the user's password
  */
 record Account(String url, String userName, String password) {
-    /** The last option takes the sign before it along, any other the one behind it. */
+    /** Matches the option with one separator: the preceding one if it is last, otherwise the following one. */
     private static final Pattern CLIENT_ID = Pattern.compile(
             "[?&]" + UriText.CLIENT_ID.key() + "=[^&]*$|(?<=[?&])" + UriText.CLIENT_ID.key() + "=[^&]*&");
 
@@ -29,7 +29,7 @@ record Account(String url, String userName, String password) {
         return new Account(factory.getUrl(), factory.getUserName(), factory.getPassword());
     }
 
-    /** This one, with what it does not say taken from the other; user and password belong together. */
+    /** Fills unset values from {@code other}. User and password are taken as a pair. */
     Account or(Account other) {
         boolean hasUser = userName != null && !userName.isEmpty();
         return new Account(
@@ -38,7 +38,7 @@ record Account(String url, String userName, String password) {
                 hasUser ? password : other.password);
     }
 
-    /** This one without what it only repeats: Open Liberty gives each bean the adapter's properties as its own. */
+    /** Clears values that equal the given ones: Open Liberty copies the adapter's properties to each bean. */
     Account without(Account repeated) {
         boolean isSameUser = Objects.equals(userName, repeated.userName) && Objects.equals(password, repeated.password);
         return new Account(
@@ -47,22 +47,22 @@ record Account(String url, String userName, String password) {
                 isSameUser ? null : password);
     }
 
-    /** This one; a URI that is not said is that of a broker with default settings on this machine. */
+    /** Defaults an unset URI to a local broker with default settings. */
     Account orLocal() {
         return or(LOCAL);
     }
 
-    /** This one with so many messages sent ahead, unless the URI says how many. */
+    /** Sets the prefetch, in messages, unless the URI sets it. */
     Account withBatch(int batch) {
         return with(UriOption.PREFETCH_MESSAGES.key(), Integer.toString(batch));
     }
 
-    /** This one with a name for administrators, unless the URI has one. */
+    /** Sets the connection name that administrators see, unless the URI sets it. */
     Account named(String name) {
         return with(UriText.CONNECTION_NAME.key(), URLEncoder.encode(name, StandardCharsets.UTF_8));
     }
 
-    /** This one with that client id instead of what the URI may name; null for none. */
+    /** Replaces the client id in the URI; null removes it. */
     Account withClientId(String clientId) {
         Account anonymous = new Account(CLIENT_ID.matcher(url).replaceAll(""), userName, password);
         return clientId == null
@@ -78,14 +78,14 @@ record Account(String url, String userName, String password) {
     }
 
     /**
-     * A factory of its connections. Does not connect.
+     * Creates an XA connection factory. Does not connect.
      *
-     * @param runtime what they share and end with; null for that of the process
-     * @throws IllegalArgumentException saying what is wrong with the URI
-     * @throws JMSRuntimeException if no user can have such a name
+     * @param runtime the runtime that its connections share and are closed with; null for the process-wide one
+     * @throws IllegalArgumentException if the URI is invalid
+     * @throws JMSRuntimeException if the user name is invalid
      */
     EponaXAConnectionFactory factory(EponaRuntime runtime) {
-        // A server's transaction manager hears of a rollback from each call alike, and asks for more of them.
+        // A server's transaction manager accepts a rollback from any XA call, so let end() return early.
         Account prompt = with(UriOption.EARLY_BRANCH_ENDS.key(), "1");
         return new EponaXAConnectionFactory(prompt.url, userName, password).with(runtime);
     }
@@ -95,7 +95,7 @@ record Account(String url, String userName, String password) {
         return new EponaConnectionFactory(url, userName, password).with(runtime);
     }
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "url=" + url + (userName == null ? "" : " user=" + userName);

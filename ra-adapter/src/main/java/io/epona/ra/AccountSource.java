@@ -1,6 +1,6 @@
 package io.epona.ra;
 
-/** Whoever says where to connect, and as whom, to others that say nothing of it. */
+/** Supplies the default broker URI and credentials to components that do not set their own. */
 interface AccountSource {
     Account account();
 }

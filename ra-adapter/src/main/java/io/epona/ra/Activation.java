@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One message-driven bean, from its deployment to its end: a connection with as many sessions as the bean works on messages
- * at a time. What fails is tried again until it succeeds, so the broker may start after the server, and be started again.
+ * The activation of one message-driven bean, from deployment to undeployment: a connection with one session for each
+ * concurrent delivery. Failures are retried indefinitely, so the broker may start after the server, or restart.
  *
- * <p>It connects on threads of its own, which end when it is connected. One of the server's pool would keep the class loader
- * of an adapter that is long undeployed: WildFly's go on holding their last task until they get another.
+ * <p>It connects on its own threads, which exit once it is connected. A thread of the server's pool would leak the
+ * class loader of an undeployed adapter: WildFly's threads retain their last task until they get another.
  *
- * <p>Any thread; the lock is held while connecting, so whoever stops the bean waits for that.
+ * <p>Thread-safe. The lock is held while connecting, so {@link #stop} waits for an attempt in progress.
  */
 final class Activation {
     private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
@@ -41,7 +41,7 @@ final class Activation {
     private final EponaActivationSpec spec;
     private final BeanDeclaration declared;
     private final String name;
-    /** The server's for this bean, by which its names are looked up. */
+    /** The server's context class loader for this bean, needed for its JNDI lookups. */
     private final ClassLoader context = Thread.currentThread().getContextClassLoader();
 
     private final Faults faults;
@@ -90,7 +90,7 @@ final class Activation {
         }
     }
 
-    /** Returns at once; there is one thread at a time that tries, whatever fails meanwhile. */
+    /** Connects in the background. At most one thread retries at a time. */
     synchronized void start() {
         if (!isOpening) {
             isOpening = true;
@@ -111,7 +111,7 @@ final class Activation {
         } while (!isDone && stop.await());
     }
 
-    /** @return whether there is no reason to try again */
+    /** @return true if no retry is needed */
     private synchronized boolean open() {
         isOpening = !stop.isRequested() && !hasOpened();
         return !isOpening;
@@ -171,7 +171,7 @@ final class Activation {
                 endpoint.afterDelivery();
             }
         } catch (NoSuchMethodException e) {
-            throw new ResourceException("bean is no MessageListener", e);
+            throw new ResourceException("bean is not a MessageListener", e);
         } finally {
             endpoint.release();
         }
@@ -193,7 +193,7 @@ final class Activation {
         LOG.info("bean is connected: bean={} destination={} {}", name, source.destination(), account);
     }
 
-    /** The client has given the connection up. */
+    /** Reconnects after the client has reported that the connection failed permanently. */
     private synchronized void reopen(XAConnection failed, JMSException failure) {
         if (connection == failed && !stop.isRequested()) {
             faults.add("bean gets no messages", failure);
@@ -225,7 +225,7 @@ final class Activation {
         }
     }
 
-    /** Blocks until the bean has done with the messages that it works on. */
+    /** Blocks until deliveries in progress have completed. */
     void stop() {
         stop.request();
         synchronized (this) {
@@ -239,7 +239,7 @@ final class Activation {
                 connection.close();
             }
         } catch (JMSException e) {
-            LOG.debug("connection did not close well, it has probably failed: bean={}", name, e);
+            LOG.debug("connection did not close cleanly, it has probably failed: bean={}", name, e);
         }
         connection = null;
         sessions.forEach(BeanSession::release);

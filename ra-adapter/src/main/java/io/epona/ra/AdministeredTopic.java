@@ -6,7 +6,7 @@ import jakarta.jms.Topic;
 import java.io.Serializable;
 import java.util.Objects;
 
-/** A topic that an administrator defines in the server. Set up by the server, then for any thread. */
+/** A topic administered object. Thread-safe once the server has configured it. */
 public final class AdministeredTopic implements Topic, ConfiguredDestination, Serializable {
     private static final long serialVersionUID = 1L;
 
@@ -48,7 +48,7 @@ public final class AdministeredTopic implements Topic, ConfiguredDestination, Se
                 && toString().equals(other.toString());
     }
 
-    /** That of {@link #destination}, also without a valid name. */
+    /** Equals the hash code of {@link #destination}, but does not require a valid name. */
     @Override
     public int hashCode() {
         return 31 * Objects.hashCode(name) + Boolean.hashCode(false);

@@ -13,7 +13,7 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
 /**
- * What the server and the {@code @MessageDriven} annotation say about a bean, beyond its activation spec.
+ * Metadata of a bean beyond its activation spec, from the server and the {@code @MessageDriven} annotation.
  *
  * @param name identifies the bean in the server; names its connection and its threads
  * @param mappedName the JNDI name of its destination, by the convention of GlassFish; empty for none

@@ -5,19 +5,20 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * The session of a bean, as the transaction manager sees it. What the bean sends is to join the branch in which its message
- * came: a transaction with one branch needs neither a second phase nor an entry in the server's log. Servers wrap the
- * resources of their pools, though, so that only these can tell whether they belong to the same broker.
+ * The XA resource of a message-driven bean's session. The bean's sends should join the XA branch of the delivery: a
+ * transaction with one branch needs neither two-phase commit nor an entry in the server's transaction log. Servers wrap
+ * the resources of their pools, and only the wrapper can compare resource managers, so {@link #isSameRM} checks both
+ * directions.
  */
 public class BeanResource implements XAResource {
     private final XAResource resource;
 
-    /** @param resource the client's */
+    /** @param resource the client's XA resource */
     protected BeanResource(XAResource resource) {
         this.resource = resource;
     }
 
-    /** The client's. */
+    /** The client's XA resource. */
     public final XAResource getResource() {
         return resource;
     }

@@ -7,20 +7,23 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.transaction.xa.XAResource;
 
-/** Shows the sessions of beans to the transaction manager, in WildFly by the names of connection factories. Thread-safe. */
+/**
+ * Wraps the XA resources of message-driven beans for the transaction manager. In WildFly the wrapper carries the JNDI
+ * name of a connection factory, which recovery needs. Thread-safe.
+ */
 final class BeanResources {
-    /** By the URI that a pool's connections go to. */
+    /** Keyed by connection URI. */
     private final Map<String, ConnectionManager> pools = new ConcurrentHashMap<>();
 
-    /** Adds the pool of a connection factory; it has its name once the factory can be looked up. */
+    /** Registers the pool of a connection factory. Its JNDI name is available once the factory is bound. */
     void addPool(Account account, ConnectionManager pool) {
         pools.put(account.url(), pool);
     }
 
     /**
-     * How to show sessions that have a connection of their own.
+     * Returns the wrapping function for sessions that connect to the given broker outside the pool.
      *
-     * @param server loads classes of the server
+     * @param server the server's class loader
      */
     UnaryOperator<XAResource> of(Account account, ClassLoader server) {
         Class<?> type = WildFlyTypes.namedResource(server);
@@ -32,12 +35,12 @@ final class BeanResources {
             try {
                 return (XAResource) type.getConstructors()[0].newInstance(resource, name);
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("server has no place for a resource: class=" + type, e);
+                throw new IllegalStateException("XA resource wrapper cannot be created: class=" + type, e);
             }
         };
     }
 
-    /** Null if there is none. The method is WildFly's; the specification knows no names. */
+    /** The pool's JNDI name, or null. The method is specific to WildFly; the specification has no equivalent. */
     private static String nameOf(ConnectionManager pool) {
         try {
             return pool == null

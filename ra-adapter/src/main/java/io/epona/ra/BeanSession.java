@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 import javax.transaction.xa.XAResource;
 
 /**
- * Gives one message after the other to one instance of a bean, on the thread that the client has for the session. If the
- * server says so, each message belongs to a transaction, which the server begins and ends.
+ * Delivers messages serially to one bean instance, on the client's listener thread for the session. If delivery is
+ * transacted, each message has its own transaction, which the server begins and completes.
  */
 final class BeanSession implements MessageListener {
     static final Method ON_MESSAGE = onMessageMethod();
@@ -58,15 +58,15 @@ final class BeanSession implements MessageListener {
         try {
             return endpoints.isDeliveryTransacted(ON_MESSAGE);
         } catch (NoSuchMethodException e) {
-            throw new ResourceException("bean is no MessageListener", e);
+            throw new ResourceException("bean is not a MessageListener", e);
         }
     }
 
     /**
-     * Begins to receive. Blocks until the broker has accepted it.
+     * Starts consuming. Blocks until the broker has accepted the consumer.
      *
-     * @param resources show the session to the transaction manager
-     * @throws UnavailableException if the server has no instance of the bean at this time
+     * @param resources wraps the session's XA resource for the transaction manager
+     * @throws UnavailableException if the server has no bean instance available
      */
     static BeanSession open(
             XAConnection connection,
@@ -98,14 +98,14 @@ final class BeanSession implements MessageListener {
         }
     }
 
-    /** To be called when the session is closed, so that no message comes any more. */
+    /** Releases the bean instance. Call after closing the session, when no further delivery is possible. */
     void release() {
         if (endpoint != null) {
             endpoint.release();
         }
     }
 
-    /** Meanwhile the thread has the bean's name, for who looks at what the server does. */
+    /** Names the thread after the bean during the delivery, for thread dumps and logs. */
     @Override
     public void onMessage(Message message) {
         Thread thread = Thread.currentThread();
@@ -127,13 +127,13 @@ final class BeanSession implements MessageListener {
         try {
             ((MessageListener) endpoint).onMessage(message);
         } catch (RuntimeException e) {
-            // The server has logged it and rolls back, by which the message comes again.
+            // The server has logged the exception and rolls back, which redelivers the message.
         } finally {
             end();
         }
     }
 
-    /** Without a transaction it is the client that returns the message. The server has logged what the bean threw. */
+    /** Without a transaction, an exception makes the client redeliver. The server has logged the bean's exception. */
     private void onMessageAlone(Message message) {
         try {
             ((MessageListener) endpoint).onMessage(message);
@@ -142,14 +142,14 @@ final class BeanSession implements MessageListener {
         }
     }
 
-    /** Has the server begin a transaction. While it cannot, the message waits here: sent back, it would count as failed. */
+    /** Retries until the server begins a transaction: requeuing the message would count as a failed delivery. */
     private void begin() {
         while (true) {
             try {
                 endpoint.beforeDelivery(ON_MESSAGE);
                 return;
             } catch (NoSuchMethodException | ResourceException | RuntimeException e) {
-                faults.add("server begins no transaction", e);
+                faults.add("server cannot begin a transaction", e);
             }
             if (!stop.await()) {
                 throw new UndeliveredException("bean is being stopped");
@@ -172,7 +172,7 @@ final class BeanSession implements MessageListener {
         try {
             endpoint.afterDelivery();
         } catch (ResourceException | RuntimeException e) {
-            faults.add("transaction of a message failed", e);
+            faults.add("delivery transaction failed", e);
         }
     }
 }

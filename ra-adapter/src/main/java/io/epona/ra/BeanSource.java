@@ -122,9 +122,9 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
     }
 
     /**
-     * Blocks until the broker has accepted the consumer.
+     * Creates the consumer. Blocks until the broker has accepted it.
      *
-     * @param hasClientId whether the session's connection has one
+     * @param hasClientId whether the session's connection has a client id
      */
     MessageConsumer open(Session session, boolean hasClientId) throws JMSException {
         String selector = spec.getMessageSelector();

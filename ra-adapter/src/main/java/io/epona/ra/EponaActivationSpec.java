@@ -9,13 +9,13 @@ import java.io.Serializable;
 import javax.naming.NamingException;
 
 /**
- * The activation properties of a message-driven bean. The server sets them, then calls {@link #validate}; after that, for
- * any thread.
+ * The activation properties of a message-driven bean. The server sets them, then calls {@link #validate}; thread-safe
+ * after that.
  */
 public final class EponaActivationSpec implements ActivationSpec, Serializable {
-    /** Messages at a time. */
+    /** The default number of concurrent deliveries. */
     public static final int DEFAULT_SESSIONS = 15;
-    /** None waits behind a message that a busy session works on, while another session is idle. */
+    /** The default prefetch. With 1, no message waits behind a busy session while another session is idle. */
     public static final int DEFAULT_BATCH = 1;
 
     private static final long serialVersionUID = 1L;
@@ -46,7 +46,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     private Boolean shareSubscriptions;
     private String subscriptionScope;
 
-    /** @throws InvalidPropertyException naming the property that is not allowed, or the two that contradict each other */
+    /** @throws InvalidPropertyException naming the invalid property, or the two that contradict each other */
     @Override
     public void validate() throws InvalidPropertyException {
         ActivationCheck.check(this);
@@ -65,7 +65,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         adapter = newAdapter;
     }
 
-    /** The bean gets each message of a topic once, however many sessions there are. */
+    /** An unshared subscription has one session, so that the bean receives each message once. */
     int sessionCount(boolean isTopic) {
         return isTopic && !isShared() ? 1 : maxSessions == null ? DEFAULT_SESSIONS : maxSessions;
     }
@@ -74,7 +74,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         return batch == null ? DEFAULT_BATCH : batch;
     }
 
-    /** The broker and the user that are said for this bean alone. */
+    /** The URI and credentials that are set on this bean itself. */
     Account account() {
         Account said = new Account(url, userName, password);
         return adapter == null ? said : said.without(((AccountSource) adapter).account());
@@ -97,7 +97,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         }
     }
 
-    /** The broker and the user whose messages the bean gets. */
+    /** The effective URI and credentials: the bean's, else its connection factory's, else the adapter's. */
     Account accountWithin(AccountSource parent) throws NamingException, InvalidPropertyException {
         if (factory == null) {
             lookUpFactory();
@@ -169,7 +169,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         destinationType = newDestinationType;
     }
 
-    /** The JNDI name of one of Epona's connection factories, whose broker and user the bean has, too. */
+    /** The JNDI name of an Epona connection factory, whose broker and user the bean uses. */
     public String getConnectionFactoryLookup() {
         return connectionFactoryLookup;
     }
@@ -179,7 +179,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         connectionFactoryLookup = newConnectionFactoryLookup;
     }
 
-    /** Which messages the bean gets; all if null. */
+    /** The message selector; null for all messages. */
     public String getMessageSelector() {
         return messageSelector;
     }
@@ -189,9 +189,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         messageSelector = newMessageSelector;
     }
 
-    /**
-     * {@code Auto-acknowledge}, the default, or {@code Dups-ok-acknowledge}; says something without a transaction only.
-     */
+    /** {@code Auto-acknowledge}, the default, or {@code Dups-ok-acknowledge}; ignored in a transaction. */
     public String getAcknowledgeMode() {
         return acknowledgeMode;
     }
@@ -261,7 +259,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         password = newPassword;
     }
 
-    /** How many messages the bean works on at a time; {@value #DEFAULT_SESSIONS} unless set. */
+    /** The maximum number of concurrent deliveries; {@value #DEFAULT_SESSIONS} unless set. */
     public Integer getMaxSessions() {
         return maxSessions;
     }
@@ -271,7 +269,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         maxSessions = newMaxSessions;
     }
 
-    /** How many messages each session has sent ahead; {@value #DEFAULT_BATCH} unless set here or in the URI. */
+    /** The prefetch of each session, in messages; {@value #DEFAULT_BATCH} unless set here or in the URI. */
     public Integer getBatch() {
         return batch;
     }
@@ -291,7 +289,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         sharedSubscription = newSharedSubscription;
     }
 
-    /** How often the broker delivers a message of this destination before it is given up; null for what it has. */
+    /** Delivery attempts before a message is dead-lettered; null keeps the destination's setting. */
     public Integer getMaxDeliveries() {
         return maxDeliveries;
     }
@@ -301,7 +299,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         maxDeliveries = newMaxDeliveries;
     }
 
-    /** How long a message of this destination waits before it comes again; null for what it has. */
+    /** The delay before a redelivery; null keeps the destination's setting. */
     public Long getRedeliveryDelayMs() {
         return redeliveryDelayMs;
     }
@@ -311,7 +309,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         redeliveryDelayMs = newRedeliveryDelayMs;
     }
 
-    /** Where a message of this destination goes when it is given up; null for what it has. */
+    /** The dead-letter queue; null keeps the destination's setting. */
     public String getDeadLetterQueue() {
         return deadLetterQueue;
     }
@@ -351,7 +349,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         shareSubscriptions = newShareSubscriptions;
     }
 
-    /** Open MQ's property: {@code ProcessCluster} shares a subscription named after the bean, {@code Instance} does not. */
+    /** Open MQ's property: {@code Cluster} shares a subscription named after the bean, {@code Instance} does not. */
     public String getSubscriptionScope() {
         return subscriptionScope;
     }

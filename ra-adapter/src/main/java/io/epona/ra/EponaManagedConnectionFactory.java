@@ -26,10 +26,10 @@ import javax.naming.NamingException;
 import javax.security.auth.Subject;
 
 /**
- * Makes the connections that a server pools, and the connection factory that applications look up. A property that is not
- * set is taken from the resource adapter.
+ * Creates the connections that a server pools, and the connection factory that applications look up. Unset properties
+ * default to those of the resource adapter.
  *
- * <p>The server sets the properties before anything else; after that, for any thread.
+ * <p>The server sets the properties first; thread-safe after that.
  */
 public final class EponaManagedConnectionFactory
         implements ManagedConnectionFactory, ValidatingManagedConnectionFactory, ResourceAdapterAssociation {
@@ -40,7 +40,7 @@ public final class EponaManagedConnectionFactory
     private String userName;
     private String password;
     private String clientId;
-    /** Whether the broker refuses the user that the server has for recovery. */
+    /** Whether the broker rejected the server's recovery credentials, so that the configured ones are tried first. */
     private transient volatile boolean isRecoveredAsConfigured;
 
     /** The connection URI, null for the resource adapter's. */
@@ -53,7 +53,7 @@ public final class EponaManagedConnectionFactory
         url = newUrl;
     }
 
-    /** The user of connections for which neither server nor application names one. */
+    /** The default user, if neither the server nor the application supplies one. */
     public String getUserName() {
         return userName;
     }
@@ -96,7 +96,7 @@ public final class EponaManagedConnectionFactory
         adapter = own;
     }
 
-    /** What is said here, else by the adapter, else by default. */
+    /** The effective URI and credentials: this factory's, else the adapter's, else the defaults. */
     Account account() {
         Account here = new Account(url, userName, password);
         return (adapter == null ? here : here.or(adapter.account())).orLocal();
@@ -157,7 +157,7 @@ public final class EponaManagedConnectionFactory
         try {
             return open(isRecoveredAsConfigured ? configured : account);
         } catch (SecurityException e) {
-            // Recovery: WildFly wants a user for it even where the broker has none.
+            // Recovery: WildFly requires credentials for it even if the broker has no users.
             ManagedConnection opened = open(isRecoveredAsConfigured ? account : configured);
             isRecoveredAsConfigured = !isRecoveredAsConfigured;
             return opened;
@@ -178,8 +178,8 @@ public final class EponaManagedConnectionFactory
     }
 
     /**
-     * What a connection is opened with. Only one can have the client id, and that is the application's, which always makes a
-     * request: with a connection for recovery the server does not, and keeps it as long as it likes.
+     * The settings for a new connection. A client id is exclusive, so only application connections get it; they always
+     * come with a request. A recovery connection has no request, and the server may keep it open indefinitely.
      */
     private Account accountOf(Subject subject, ConnectionRequestInfo request) throws ResourceException {
         Account account = signOn(subject, request);
@@ -194,7 +194,7 @@ public final class EponaManagedConnectionFactory
         return request instanceof SignOn signOn && signOn.clientId() != null ? signOn.clientId() : clientId;
     }
 
-    /** Container-managed sign-on gives a subject, the application a request; recovery may give neither. */
+    /** Container-managed sign-on passes a subject, the application a request; recovery may pass neither. */
     private Account signOn(Subject subject, ConnectionRequestInfo request) throws ResourceException {
         if (subject != null) {
             for (PasswordCredential credential : subject.getPrivateCredentials(PasswordCredential.class)) {
@@ -226,7 +226,7 @@ public final class EponaManagedConnectionFactory
         return null;
     }
 
-    /** Those that have failed for good. An outage that the client still bridges is no failure. Does not block. */
+    /** Returns the permanently failed connections; one that is still reconnecting is valid. Does not block. */
     @Override
     @SuppressWarnings("rawtypes")
     public Set getInvalidConnections(Set candidates) {
@@ -241,7 +241,7 @@ public final class EponaManagedConnectionFactory
 
     @Override
     public void setLogWriter(PrintWriter writer) {
-        // What is worth a line is logged where the client logs.
+        // The adapter uses the client's logging.
     }
 
     @Override

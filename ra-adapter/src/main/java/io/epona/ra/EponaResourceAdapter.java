@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The adapter as a whole: its properties are the defaults of all connections and beans. None has to be set for a broker
- * with default settings on the same machine.
+ * The resource adapter. Its properties are the defaults for all connections and beans; a local broker with default
+ * settings needs none.
  *
- * <p>The server sets the properties before it calls {@link #start}; after that, for any thread.
+ * <p>The server sets the properties before it calls {@link #start}; thread-safe after that.
  */
 public final class EponaResourceAdapter implements ResourceAdapter, AccountSource {
     private static final Logger LOG = LoggerFactory.getLogger(EponaResourceAdapter.class);
@@ -37,8 +37,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
     private volatile TransactionSynchronizationRegistry transactions;
     private final Map<Bean, Activation> beans = new ConcurrentHashMap<>();
     /**
-     * Ends what a server forgets: while a module is taken down, WildFly's recovery may open one more connection, which nobody
-     * closes.
+     * Closes connections that the server leaks: WildFly's recovery may open one during undeployment and never close it.
      */
     private final EponaRuntime runtime = new EponaRuntime();
 
@@ -46,7 +45,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
     private final Recovery recovery = new Recovery(runtime);
     private final Faults recoveryFaults = new Faults("any");
 
-    /** By which the server names a bean. */
+    /** The pair by which the server identifies an activation. */
     private record Bean(MessageEndpointFactory endpoints, ActivationSpec spec) {}
 
     /** The connection URI, null for a broker with default settings on this machine. */
@@ -59,7 +58,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         url = newUrl;
     }
 
-    /** The user of connections for which nobody names one. */
+    /** The default user of all connections. */
     public String getUserName() {
         return userName;
     }
@@ -84,7 +83,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         return new Account(url, userName, password);
     }
 
-    /** What all connections of the adapter share, and end with. */
+    /** The client runtime that all connections of the adapter share, and are closed with. */
     EponaRuntime runtime() {
         return runtime;
     }
@@ -93,7 +92,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         return beanResources;
     }
 
-    /** Null unless the adapter runs. */
+    /** Null unless the adapter is started. */
     TransactionSynchronizationRegistry transactions() {
         return transactions;
     }
@@ -112,7 +111,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         try {
             runtime.close();
         } catch (JMSException e) {
-            LOG.debug("a connection that the server has left open did not close well", e);
+            LOG.debug("a connection that the server left open did not close cleanly", e);
         }
     }
 
@@ -131,7 +130,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         bean.start();
     }
 
-    /** Blocks until the bean has done with the messages that it works on. */
+    /** Blocks until the bean's deliveries in progress have completed. */
     @Override
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
         Activation bean = beans.remove(new Bean(endpoints, spec));
@@ -140,7 +139,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         }
     }
 
-    /** One for each broker and user that the beans have. A broker that is away has none until the server asks again. */
+    /** Returns one XA resource for each distinct broker and user. An unreachable broker is skipped in this pass. */
     @Override
     public XAResource[] getXAResources(ActivationSpec[] specs) throws ResourceException {
         Set<Account> accounts = new LinkedHashSet<>();
@@ -152,7 +151,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
             try {
                 resources.add(recovery.resource(account));
             } catch (JMSRuntimeException e) {
-                recoveryFaults.add("transactions in doubt have to wait", e);
+                recoveryFaults.add("recovery of in-doubt transactions is postponed", e);
             }
         }
         return resources.toArray(XAResource[]::new);

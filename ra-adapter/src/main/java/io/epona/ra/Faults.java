@@ -7,8 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the server's log what keeps a bean from its messages: once, and then at the 10th, 100th, 1000th time and so on, not
- * each time. Any thread.
+ * Logs the failures that prevent delivery to a bean, throttled to the 1st, 10th, 100th, ... repetition. Thread-safe.
  */
 final class Faults {
     private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
@@ -22,7 +21,7 @@ final class Faults {
         this.bean = bean;
     }
 
-    /** @param problem constant text: the cause may name times and ports that differ each time */
+    /** @param problem constant text that identifies repetitions; the cause's message may differ each time */
     synchronized void add(String problem, Exception cause) {
         String fault = problem + " " + kind(cause);
         if (!fault.equals(last)) {
@@ -56,10 +55,10 @@ final class Faults {
         return cause.getClass().getName();
     }
 
-    /** All is well again. */
+    /** Logs that delivery has resumed, if a failure was logged before. */
     synchronized void end() {
         if (last != null) {
-            LOG.info("bean gets its messages again: bean={} faults={}", bean, count);
+            LOG.info("delivery to bean has resumed: bean={} faults={}", bean, count);
             last = null;
         }
     }

@@ -5,17 +5,19 @@ import javax.transaction.xa.XAResource;
 import org.jboss.tm.XAResourceWrapper;
 
 /**
- * The session of a bean in WildFly, whose transaction log keeps the name of a connection factory with it.
+ * The XA resource of a bean's session in WildFly, whose transaction log stores a connection factory's JNDI name with
+ * each branch.
  *
- * <p>After a crash the server asks for each branch in its log. If the broker has finished one, and the server does not know where
- * that was, it goes on asking for ever, with a warning each time. Of a branch with a name it knows whom to believe.
+ * <p>After a crash the server looks for each branch in its log. If the broker has already completed an unnamed branch,
+ * the server retries forever, with a warning each time. With the name, it knows which resource manager is
+ * authoritative.
  *
- * <p>Public, like what it extends, since it has a class loader of its own; see {@link WildFlyTypes}.
+ * <p>This class and its superclass are public because it has its own class loader; see {@link WildFlyTypes}.
  */
 public final class NamedBeanResource extends BeanResource implements XAResourceWrapper {
     private final Supplier<String> name;
 
-    /** @param name that in JNDI of a connection factory for the same broker; may have none */
+    /** @param name supplies the JNDI name of a connection factory for the same broker, or null */
     public NamedBeanResource(XAResource resource, Supplier<String> name) {
         super(resource);
         this.name = name;

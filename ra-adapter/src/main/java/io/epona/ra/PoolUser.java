@@ -3,11 +3,11 @@ package io.epona.ra;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
-/** Who has a pool open a connection: the server knows whose code the calling thread runs. */
+/** Names a pooled connection after the application whose code the calling thread is running. */
 final class PoolUser {
-    /** The specification of the platform has this name in each application. */
+    /** The Jakarta EE platform binds this name in every application. */
     private static final String APPLICATION = "java:app/AppName";
-    /** The server itself, as when it fills its pool or recovers. */
+    /** Used when the server itself connects, to prefill its pool or to recover. */
     private static final String SERVER = "Jakarta EE server";
 
     private PoolUser() {}

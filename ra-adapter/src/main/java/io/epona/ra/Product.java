@@ -2,7 +2,7 @@ package io.epona.ra;
 
 import jakarta.resource.spi.ManagedConnectionMetaData;
 
-/** What a server shows of a connection in its pool. */
+/** The metadata that a server displays for a pooled connection. */
 record Product(String userName) implements ManagedConnectionMetaData {
     static final String NAME = "Epona";
     static final String VERSION = "0.1";

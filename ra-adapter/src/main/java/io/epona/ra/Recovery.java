@@ -8,8 +8,8 @@ import java.util.Map;
 import javax.transaction.xa.XAResource;
 
 /**
- * The connections on which a server finishes transactions that were in doubt when it was killed. The server never says that
- * it needs one no more, and asks again and again: so there is one for each account, until the adapter stops. Any thread.
+ * The connections on which a server recovers in-doubt transactions. The server requests them on every recovery pass and
+ * never releases them, so one is cached for each broker and user until the adapter stops. Thread-safe.
  */
 final class Recovery {
     private final EponaRuntime runtime;
@@ -20,9 +20,9 @@ final class Recovery {
     }
 
     /**
-     * Connects, if there is no connection that works.
+     * Connects unless a working connection is cached.
      *
-     * @throws JMSRuntimeException if the broker cannot be reached, or refuses the user
+     * @throws JMSRuntimeException if the broker is unreachable or rejects the user
      */
     synchronized XAResource resource(Account account) {
         PoolableXAContext context = contexts.get(account);
@@ -45,7 +45,7 @@ final class Recovery {
                 context.close();
             }
         } catch (JMSRuntimeException e) {
-            // It has failed, so there is nothing to say goodbye to.
+            // The connection has already failed.
         }
     }
 }

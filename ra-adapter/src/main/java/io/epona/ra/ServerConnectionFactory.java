@@ -83,7 +83,7 @@ public final class ServerConnectionFactory
         return defaults.applyTo(factory.account());
     }
 
-    /** A wrong password shows here, as the specification wants it, although only a session needs a connection. */
+    /** Authenticates now, as the specification requires, although only a session needs a pooled connection. */
     private SignOn check(String userName, String password) throws JMSException {
         SignOn signOn = defaults.withUser(userName, password);
         source.authenticate(signOn);

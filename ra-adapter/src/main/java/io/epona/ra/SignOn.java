@@ -3,7 +3,7 @@ package io.epona.ra;
 import jakarta.resource.spi.ConnectionRequestInfo;
 import java.io.Serializable;
 
-/** The user and client id that an application asks for, in a call or a definition. Null leaves a part to the server. */
+/** The credentials and client id that an application requests, in a call or a definition. Null means the default. */
 record SignOn(String userName, String password, String clientId) implements ConnectionRequestInfo, Serializable {
     static final SignOn NONE = new SignOn(null, null, null);
 

@@ -3,7 +3,7 @@ package io.epona.ra;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Whether a bean is being stopped, for those who wait to try something again. Any thread. */
+/** Signals that a bean is being stopped, and paces its retries until then. Thread-safe. */
 final class Stop {
     private static final long PAUSE_MS = 2_000;
 
@@ -17,7 +17,7 @@ final class Stop {
         return latch.getCount() == 0;
     }
 
-    /** Waits until it is time to try again; false if the bean is stopped instead, or the thread is interrupted. */
+    /** Waits for the retry interval; returns false if the bean is stopped or the thread is interrupted. */
     boolean await() {
         try {
             return !latch.await(PAUSE_MS, TimeUnit.MILLISECONDS);

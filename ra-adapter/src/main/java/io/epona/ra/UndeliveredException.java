@@ -1,6 +1,6 @@
 package io.epona.ra;
 
-/** Makes the client return a message. Without a stack trace, which would tell nothing and fill the log. */
+/** Makes the client redeliver a message. Has no stack trace, which would only clutter the log. */
 final class UndeliveredException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Lets {@link NamedBeanResource} implement an interface of WildFly's, which the server shows only to archives that name its
- * module, and then warns of each of them.
+ * Loads {@link NamedBeanResource} with access to the WildFly interface that it implements. WildFly exposes that
+ * interface only to archives that declare its module, and logs a warning for each of them.
  */
 final class WildFlyTypes extends ClassLoader {
     private static final String SERVER_PACKAGE = "org.jboss.tm.";
 
-    /** Not taken from the class, which cannot be loaded here. */
+    /** A string, because the adapter's own class loader cannot load the class. */
     private static final String OWN = "io.epona.ra.NamedBeanResource";
 
     private final ClassLoader server;
@@ -21,9 +21,9 @@ final class WildFlyTypes extends ClassLoader {
     }
 
     /**
-     * The class {@link NamedBeanResource}, null in other servers.
+     * Returns the class {@link NamedBeanResource}, or null in other servers.
      *
-     * @param server loads classes of the server
+     * @param server the server's class loader
      */
     static Class<?> namedResource(ClassLoader server) {
         try {

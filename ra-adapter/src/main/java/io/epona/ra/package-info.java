@@ -1,7 +1,7 @@
 /**
- * Plugs Epona into a Jakarta EE server (Jakarta Connectors 2.1). The server makes {@link io.epona.ra.EponaResourceAdapter}
- * first. Outbound, {@link io.epona.ra.EponaManagedConnectionFactory} makes the connections that the server pools; inbound,
- * each message-driven bean has an {@link io.epona.ra.EponaActivationSpec}. Threads are the server's, unless a class says
- * otherwise.
+ * The resource adapter (Jakarta Connectors 2.1): the classes that a server instantiates and configures. The server
+ * creates {@link io.epona.ra.EponaResourceAdapter} first. Outbound, {@link io.epona.ra.EponaManagedConnectionFactory}
+ * creates the connections that the server pools; inbound, each message-driven bean has an {@link
+ * io.epona.ra.EponaActivationSpec}. Code runs on the server's threads unless a class documents otherwise.
  */
 package io.epona.ra;

@@ -9,7 +9,7 @@ import jakarta.inject.Inject;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 
-/** Sends orders to the sample application, each in a transaction of the server. */
+/** Sends orders to the sample application, each in a container-managed transaction. */
 @Stateless
 public class OrderDesk {
     private static final int ANSWER_LIMIT_MS = 30_000;
@@ -34,7 +34,7 @@ public class OrderDesk {
         order(id);
     }
 
-    /** Takes the next answer. */
+    /** Receives the next reply. */
     public String answer() {
         try (JMSConsumer consumer = context.createConsumer(context.createQueue("answers"))) {
             return consumer.receiveBody(String.class, ANSWER_LIMIT_MS);

@@ -11,7 +11,7 @@ import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** What an application has injected, beside one with message-driven beans. */
+/** Tests an injected JMSContext, in an application deployed beside one with message-driven beans. */
 @ArquillianTest
 @DisabledIfSystemProperty(named = "epona.server.java", matches = "^$", disabledReason = "the server needs another JDK")
 class OrderDeskIT {

@@ -5,7 +5,7 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.jms.ConnectionFactory;
 import jakarta.transaction.UserTransaction;
 
-/** What the server injects by default. A test class itself gets CDI beans only. */
+/** The server's default resources. A test class itself can only have CDI beans injected. */
 @Dependent
 public class ServerResources {
     @Resource

@@ -1,2 +1,2 @@
-/** Tests that run within a Jakarta EE server, into which Arquillian brings them. */
+/** Tests that Arquillian deploys and runs inside a Jakarta EE server. */
 package io.epona.arquillian;

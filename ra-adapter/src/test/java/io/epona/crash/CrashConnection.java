@@ -13,12 +13,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.security.auth.Subject;
 import javax.transaction.xa.XAResource;
 
-/** A connection in the server's pool, which does nothing but take part in transactions. */
+/** A managed connection that only takes part in transactions. */
 public final class CrashConnection implements ManagedConnection {
     private final XAResource resource = new CrashResource();
     private final List<ConnectionEventListener> listeners = new CopyOnWriteArrayList<>();
 
-    /** What an application has of it. */
+    /** The application's connection handle. */
     public final class Handle implements AutoCloseable {
         @Override
         public void close() {
@@ -28,7 +28,7 @@ public final class CrashConnection implements ManagedConnection {
         }
     }
 
-    /** What a server shows of it. */
+    /** The connection's metadata. */
     private record Product() implements ManagedConnectionMetaData {
         @Override
         public String getEISProductName() {
@@ -58,7 +58,7 @@ public final class CrashConnection implements ManagedConnection {
 
     @Override
     public void associateConnection(Object connection) throws NotSupportedException {
-        throw new NotSupportedException("handles stay where they are");
+        throw new NotSupportedException("handles cannot be reassociated");
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class CrashConnection implements ManagedConnection {
 
     @Override
     public void setLogWriter(PrintWriter writer) {
-        // There is nothing to tell.
+        // Nothing is logged.
     }
 
     @Override

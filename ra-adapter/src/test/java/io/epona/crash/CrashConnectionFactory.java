@@ -9,7 +9,7 @@ import java.io.PrintWriter;
 import java.util.Set;
 import javax.security.auth.Subject;
 
-/** What the server makes connections with. */
+/** The managed connection factory of the crash adapter. */
 public final class CrashConnectionFactory implements ManagedConnectionFactory {
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,7 @@ public final class CrashConnectionFactory implements ManagedConnectionFactory {
 
     @Override
     public Object createConnectionFactory() throws NotSupportedException {
-        throw new NotSupportedException("needs a server to end");
+        throw new NotSupportedException("requires an application server");
     }
 
     @Override
@@ -38,7 +38,7 @@ public final class CrashConnectionFactory implements ManagedConnectionFactory {
 
     @Override
     public void setLogWriter(PrintWriter writer) {
-        // There is nothing to tell.
+        // Nothing is logged.
     }
 
     @Override

@@ -8,8 +8,8 @@ import java.util.concurrent.Callable;
 import javax.naming.Reference;
 
 /**
- * What an application looks up, to have a connection take part in its transaction. Its interfaces are the JDK's, so that an
- * application needs to see no class of the adapter.
+ * The connection factory that an application looks up to enlist the crash resource. It is used through JDK interfaces,
+ * so the application needs no class of the adapter.
  */
 public final class CrashDoor implements Callable<AutoCloseable>, Referenceable, Serializable {
     private static final long serialVersionUID = 1L;

@@ -6,9 +6,9 @@ import java.util.concurrent.Callable;
 import javax.naming.InitialContext;
 
 /**
- * Has the crash take part in the transaction of each call of a bean, as the system property {@code crash.first} says: before
- * the bean's own resources, so that none of them is committed yet when it ends the server in {@code commit}; or after them, so
- * that all of them are prepared.
+ * Enlists the crash resource in the transaction of each bean call. With the system property {@code crash.first} it is
+ * enlisted before the bean's resources, so that none is committed when it halts the server in {@code commit}; otherwise
+ * after them, so that all are prepared.
  */
 public class CrashInterceptor {
     private static final String FACTORY = "eis/crash";

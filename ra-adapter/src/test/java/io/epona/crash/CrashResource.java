@@ -16,14 +16,13 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * Remembers its prepared branches as files, and ends the JVM as a crash would when it reaches the step that the system
- * property {@code crash.in} names: {@code prepare} or {@code commit}. Any thread.
- *
+ * Stores its prepared branches as files, and halts the JVM in the phase that the system property {@code crash.in}
+ * names: {@code prepare} or {@code commit}. Thread-safe.
  * <ol>
- *   <li>The first transaction is let through, and the others wait for it: GlassFish recovers nothing before its log has had one.
- *   <li>The second ends the JVM.
- *   <li>If it does so in {@code commit}, the third waits in {@code prepare} for that: it is in doubt at the broker, while the
- *       second may have been committed there.
+ * <li>The first transaction completes, and the others wait for it: GlassFish recovers nothing until it has a log.
+ * <li>The second halts the JVM.
+ * <li>If that happens in {@code commit}, the third waits for it in {@code prepare}: it is in doubt at the broker, while
+ * the second may have been committed there.
  * </ol>
  */
 final class CrashResource implements XAResource {
@@ -35,7 +34,7 @@ final class CrashResource implements XAResource {
 
     private final Path directory = Path.of(System.getProperty("crash.directory"));
 
-    /** A branch as its file has it. */
+    /** An Xid, parsed from a file name. */
     private record Branch(int getFormatId, byte[] getGlobalTransactionId, byte[] getBranchQualifier) implements Xid {
         static Branch of(Path file) {
             String[] parts = file.getFileName().toString().split("_", -1);
@@ -137,12 +136,12 @@ final class CrashResource implements XAResource {
 
     @Override
     public void start(Xid xid, int flags) {
-        // There is no work to be done in a branch.
+        // A branch does no work.
     }
 
     @Override
     public void end(Xid xid, int flags) {
-        // There was none.
+        // A branch does no work.
     }
 
     @Override

@@ -1,5 +1,5 @@
 /**
- * A resource adapter to nothing, which takes part in transactions and ends the server in the middle of one. Begin with
- * {@link io.epona.crash.CrashResource}.
+ * A fault-injecting resource adapter, which takes part in transactions and halts the server during a two-phase commit.
+ * Start with {@link io.epona.crash.CrashResource}.
  */
 package io.epona.crash;

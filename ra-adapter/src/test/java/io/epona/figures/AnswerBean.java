@@ -5,7 +5,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 
-/** Sends each message on, in the transaction in which it came. Its descriptor says from where. */
+/** Forwards each message in the delivery's transaction. The deployment descriptor names the source. */
 public class AnswerBean implements MessageListener {
     @Inject
     private JMSContext context;

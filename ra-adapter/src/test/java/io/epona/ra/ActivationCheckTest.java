@@ -12,7 +12,7 @@ import jakarta.jms.MessageListener;
 import jakarta.resource.spi.InvalidPropertyException;
 import org.junit.jupiter.api.Test;
 
-/** What a bean's activation properties must not say. */
+/** Validation of activation properties. */
 class ActivationCheckTest {
     private final EponaActivationSpec spec = new EponaActivationSpec();
 

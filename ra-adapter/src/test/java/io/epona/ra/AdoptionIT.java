@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An application that was made for the adapter of another broker, and the same archive with Epona's. */
+/** Runs an application written for another broker's adapter on that adapter, and unchanged on Epona's. */
 class AdoptionIT {
     private static final int PER_SECOND = 100;
 

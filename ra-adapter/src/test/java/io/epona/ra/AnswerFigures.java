@@ -8,9 +8,9 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * A program that measures how quickly a message-driven bean in a WildFly answers, in XA, with the adapter and the broker of
- * {@code epona} or {@code artemis}. Arguments: an empty directory, the provider, the bean's sessions, the seconds for each
- * figure, and the questions a second for latencies.
+ * Benchmarks the XA request-reply throughput and latency of a message-driven bean in WildFly, on {@code epona} or
+ * {@code artemis}. Arguments: an empty directory, the provider, the bean's sessions, the seconds for each measurement,
+ * and the requests per second for the latency measurement.
  */
 final class AnswerFigures {
     private static final String POOL = "/subsystem=resource-adapters/resource-adapter=epona/connection-definitions=cf"
@@ -35,7 +35,7 @@ final class AnswerFigures {
             Questions questions = server.questions();
             questions.measureRate(seconds);
             double rate = questions.measureRate(seconds);
-            // Threads that wait for work run other code than those that find it, which is not compiled yet.
+            // Warm up again: idle threads run different code from saturated ones, and it is not compiled yet.
             questions.measureLatency(perSecond, seconds);
             Histogram latencies = questions.measureLatency(perSecond, seconds);
             System.out.printf(

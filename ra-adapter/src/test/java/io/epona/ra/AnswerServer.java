@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A WildFly with a bean that answers questions, with the adapter and the broker of {@code epona} or {@code artemis}. */
+/** A WildFly with a request-reply bean, on the adapter and broker of {@code epona} or {@code artemis}. */
 final class AnswerServer implements AutoCloseable {
     static final Path RESOURCES = Path.of("src", "test", "resources");
 
@@ -38,9 +38,9 @@ final class AnswerServer implements AutoCloseable {
     /**
      * Starts the server.
      *
-     * @param built says where server and adapter are
-     * @param descriptor the bean's
-     * @param commands what configures the server further
+     * @param built the locations of server and adapter
+     * @param descriptor the bean's deployment descriptor
+     * @param commands additional CLI commands
      */
     void start(ApplicationServerDemoSettings built, String descriptor, String commands)
             throws IOException, InterruptedException {

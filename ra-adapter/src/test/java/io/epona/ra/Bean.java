@@ -14,7 +14,7 @@ import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAResource;
 
-/** What a server makes of a message-driven bean: instances that have a transaction each, if there is a manager of them. */
+/** A fake container for a message-driven bean. With a transaction manager, each delivery has a transaction. */
 final class Bean implements MessageEndpointFactory {
     private final TransactionManager transactions;
     private final int instanceLimit;
@@ -24,12 +24,12 @@ final class Bean implements MessageEndpointFactory {
     private Class<?> type = Bean.class;
     private String activationName = "test";
 
-    /** The application's part. */
+    /** The application code. */
     interface Code {
         void onMessage(Message message) throws JMSException;
     }
 
-    /** @param transactions null for a bean without container-managed ones */
+    /** @param transactions null for a bean without container-managed transactions */
     Bean(TransactionManager transactions, int instanceLimit, Code code) {
         this.transactions = transactions;
         this.instanceLimit = instanceLimit;
@@ -46,7 +46,7 @@ final class Bean implements MessageEndpointFactory {
         return instances.get();
     }
 
-    /** That of the newest instance, null if there was none. */
+    /** The XA resource of the newest instance, or null. */
     XAResource resource() {
         return newest;
     }

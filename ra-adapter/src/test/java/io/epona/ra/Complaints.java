@@ -7,7 +7,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** What the transaction manager warns of, which a server would write into its log. */
+/** Captures the transaction manager's warnings, which a server would log. */
 final class Complaints extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("com.arjuna");
     private final List<String> texts = new CopyOnWriteArrayList<>();

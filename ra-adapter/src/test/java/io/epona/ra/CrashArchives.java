@@ -13,14 +13,14 @@ import java.util.jar.JarInputStream;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 
-/** Packs the adapter that ends a server, and the sample application with its interceptor. */
+/** Packages the crash adapter, and the sample application with the crash interceptor. */
 final class CrashArchives {
     private static final Path CLASSES = Path.of("target", "test-classes");
     private static final Path PACKAGE = Path.of("io", "epona", "crash");
 
     private CrashArchives() {}
 
-    /** @return what a server deploys as {@code crash.rar} */
+    /** @return the path of {@code crash.rar} */
     static Path adapter(Path directory) throws IOException {
         Map<String, byte[]> entries = new LinkedHashMap<>();
         entries.put("META-INF/ra.xml", Files.readAllBytes(CLASSES.resolve("crash/ra.xml")));
@@ -30,7 +30,7 @@ final class CrashArchives {
         return write(directory.resolve("crash.rar"), entries);
     }
 
-    /** @param sample the archive without it */
+    /** @param sample the sample's archive, without the interceptor */
     static Path application(Path sample, Path directory) throws IOException {
         Map<String, byte[]> entries = new LinkedHashMap<>();
         try (JarInputStream input = new JarInputStream(Files.newInputStream(sample))) {

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers that end in a chosen step of a two-phase commit. */
+/** Recovery after a server crashes in a chosen phase of a two-phase commit. */
 class CrashIT {
-    /** Few, since H2 rolls back one branch only each time that the server looks for those in doubt. */
+    /** Few, since H2 rolls back only one branch in each recovery pass. */
     private static final int ORDERS = 5;
 
     private static final String GLASSFISH = "glassfish.asadmin";
@@ -39,7 +39,7 @@ class CrashIT {
                 ORDERS);
     }
 
-    /** What configures a server, with further lines. */
+    /** Returns the server configuration with the given lines appended. */
     static String join(Path configuration, String further) throws IOException {
         return Files.readString(configuration).replace("</server>", "") + further;
     }
@@ -63,7 +63,7 @@ class CrashIT {
     })
     void shouldFinishWhatIsInDoubtWhenTheServerEnds(String home, String configuration, String step) throws Exception {
         Path branches = Files.createDirectory(directory.resolve("branches"));
-        // Liberty prepares those first that came last.
+        // Liberty prepares resources in reverse order of enlistment.
         boolean isFirst = step.equals("commit") || home.equals("epona.liberty");
         String where = "-Dcrash.directory=" + branches;
         StringWriter output = new StringWriter();

@@ -5,20 +5,20 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The archive for servers in GlassFish, and in Payara, which takes the same commands. */
+/** Runs the resource adapter in GlassFish, and in Payara, which takes the same commands. */
 class GlassFishIT {
-    /** The system property that says where a JDK of version 21 or later is. */
+    /** The system property with the home of a JDK 21 or later. */
     static final String JAVA_21 = "epona.java21";
 
     private static final String SERVER_JAVA = "epona.server.java";
     private static final String COMMANDS = "glassfish.asadmin";
 
-    /** What can fail. */
+    /** A test body. */
     interface Step {
         void run() throws Exception;
     }
 
-    /** Has servers run on that JDK. */
+    /** Runs the test with servers on that JDK. */
     static void onJava21(Step test) throws Exception {
         System.setProperty(SERVER_JAVA, System.getProperty(JAVA_21));
         try {

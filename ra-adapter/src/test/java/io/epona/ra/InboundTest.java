@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Message-driven beans in a container of the test's own. */
+/** Message-driven beans in a fake container. */
 class InboundTest {
     private static final int TIMEOUT_MS = 20_000;
     private static final int MANY = 100;
@@ -325,7 +325,7 @@ class InboundTest {
             publish(topic, "0");
             assertTrue(System.nanoTime() < deadlineNs, "no subscription came");
         } while (received.poll(10, TimeUnit.MILLISECONDS) == null);
-        // The others that were published meanwhile.
+        // Drain the other probe messages.
         while (received.poll(100, TimeUnit.MILLISECONDS) != null) {
             assertFalse(System.nanoTime() > deadlineNs);
         }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What stays when an application and the adapter are undeployed, again and again. */
+/** Checks that repeatedly undeploying an application and the adapter leaks no threads. */
 class LeaveNothingTest {
     private static final int ROUNDS = 20;
     private static final Pattern NAMES = Pattern.compile("epona-(client|listener|exception|bean)");

@@ -21,10 +21,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Orders come 1,000 times a second, while server and broker are killed five times each. */
+/** Checks exactly-once processing of 1,000 orders a second, while server and broker are killed five times each. */
 class LedgerIT {
     private static final int KILLS = 5;
-    /** In a tenth of a second. */
+    /** Orders per 100 ms. */
     private static final int BATCH = 100;
 
     private static final int BATCHES_BEFORE = 10;
@@ -32,14 +32,14 @@ class LedgerIT {
     private static final int ORDERS = 2 * KILLS * (BATCHES_BEFORE + BATCHES_AFTER) * BATCH;
     private static final int TIMEOUT_S = 60;
     private static final long POLL_NS = 100_000_000;
-    /** H2 finishes one of those in doubt each time that the server looks for them. */
+    /** H2 resolves only one in-doubt branch in each recovery pass. */
     private static final String LOOK_OFTEN = "-DRecoveryEnvironmentBean.periodicRecoveryPeriod=1";
 
     private final Semaphore due = new Semaphore(0);
     private final Semaphore sent = new Semaphore(0);
     private int count;
 
-    /** What can be done to a server or a broker. */
+    /** Kills or starts a server or a broker. */
     private interface Step {
         void run() throws Exception;
     }
@@ -56,7 +56,7 @@ class LedgerIT {
         }
     }
 
-    /** Kills in the middle of a second and a half of orders. */
+    /** Kills and restarts a process during 1.5 s of orders. */
     private void kill(Step kill, Step start) throws Exception {
         due.release(BATCHES_BEFORE + BATCHES_AFTER);
         awaitSent(BATCHES_BEFORE);
@@ -103,7 +103,7 @@ class LedgerIT {
 
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
             while (hasUnfinished(shop)) {
-                assertTrue(System.nanoTime() < deadline, "server still asks for transactions");
+                assertTrue(System.nanoTime() < deadline, "server still has transactions in its log");
                 LockSupport.parkNanos(POLL_NS);
             }
 

@@ -2,7 +2,7 @@ package io.epona.ra;
 
 import org.junit.jupiter.api.Test;
 
-/** The archive for servers in an Open Liberty as it is downloaded. */
+/** Runs the resource adapter in a stock Open Liberty. */
 class OpenLibertyIT {
     @Test
     void shouldLoseAndDoubleNothingWhenTheServerIsKilled() throws Exception {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An application's connections through the pool of a server, which has room for one. */
+/** An application's connections through a server's pool of size one. */
 class OutboundTest {
     private static final int TIMEOUT_MS = 20_000;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Sends persistent messages of 1 KiB to the queue {@code questions}, and takes what comes to {@code answers}. */
+/** Sends persistent 1 KiB requests to the queue {@code questions}, and receives the replies from {@code answers}. */
 final class Questions implements AutoCloseable {
     private static final int LENGTH = 1024;
     private static final int BATCH = 20;
@@ -53,7 +53,7 @@ final class Questions implements AutoCloseable {
         }
     }
 
-    /** Answers a second while there are always some questions open. */
+    /** Returns the replies per second under saturation. */
     double measureRate(int seconds) throws JMSException, InterruptedException {
         Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
         MessageProducer producer = session.createProducer(session.createQueue("questions"));
@@ -73,7 +73,7 @@ final class Questions implements AutoCloseable {
         return rate;
     }
 
-    /** Times from when a question was due to its answer, with so many a second. */
+    /** Measures from each request's intended send time to its reply, at the given rate per second. */
     Histogram measureLatency(int rate, int seconds) throws JMSException, InterruptedException {
         Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
         MessageProducer producer = session.createProducer(session.createQueue("questions"));

@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What stays in a WildFly when application and adapter are deployed again and again, by its own administration. */
+/** Checks WildFly for leaks when application and adapter are redeployed repeatedly through its CLI. */
 class RedeploymentIT {
     private static final int ROUNDS = 50;
     private static final int ORDERS = 200;
     private static final Pattern RESULT = Pattern.compile("\"result\" => (\\d+)");
-    /** The server's recovery remembers the last adapter until it has looked again. */
+    /** The server's recovery retains the previous adapter until its next pass. */
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String NO_SCANS =
@@ -48,9 +48,9 @@ class RedeploymentIT {
     private final Path home = Path.of(System.getProperty("epona.wildfly"));
     private int port;
 
-    /** What server and broker have open. */
+    /** The resources that server and broker hold. */
     private record Use(int threads, int classes, int sockets) {
-        /** The server's pools still grow, and it loads classes of its own; those of one adapter are more. */
+        /** Allows for growing pools and the server's own classes; one leaked adapter would exceed the margin. */
         boolean isAsMuchAs(Use first) {
             return threads <= first.threads + 10 && classes <= first.classes + 500 && sockets <= first.sockets;
         }

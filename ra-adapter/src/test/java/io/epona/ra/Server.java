@@ -27,7 +27,7 @@ import org.jboss.jca.core.connectionmanager.pool.mcp.ManagedConnectionPoolFactor
 import org.jboss.jca.core.spi.transaction.TransactionIntegration;
 import org.jboss.jca.core.tx.jbossts.TransactionIntegrationImpl;
 
-/** What of a Jakarta EE server an adapter sees: a transaction manager, pools and threads. */
+/** The parts of a Jakarta EE server that an adapter sees: a transaction manager and connection pools. */
 final class Server implements BootstrapContext, AutoCloseable {
     private final TransactionManager transactions = narayana();
     private final TransactionSynchronizationRegistry registry = new TransactionSynchronizationRegistryImple();
@@ -47,7 +47,7 @@ final class Server implements BootstrapContext, AutoCloseable {
         return server;
     }
 
-    /** With a log in memory: nothing is to be recovered here. */
+    /** Uses an in-memory transaction log: these tests do not recover. */
     private static TransactionManager narayana() {
         for (String name : new String[] {null, "communicationStore", "stateStore"}) {
             BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, name)
@@ -64,7 +64,7 @@ final class Server implements BootstrapContext, AutoCloseable {
         return transactions;
     }
 
-    /** Those of the calling thread's transaction. */
+    /** The number of XA branches in the calling thread's transaction. */
     int branches() {
         return TransactionImple.getTransaction().getResources().size();
     }
@@ -75,7 +75,7 @@ final class Server implements BootstrapContext, AutoCloseable {
         return factory;
     }
 
-    /** What an application would look up. */
+    /** Creates a pool, and returns the connection factory that an application would look up. */
     ServerConnectionFactory pool(EponaManagedConnectionFactory factory, TransactionSupportLevel level)
             throws Exception {
         return pool(factory, level, 1);

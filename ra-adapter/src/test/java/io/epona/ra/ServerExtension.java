@@ -2,7 +2,7 @@ package io.epona.ra;
 
 import org.jboss.arquillian.core.spi.LoadableExtension;
 
-/** Has Arquillian find a server that is configured as the guide says. */
+/** Registers the observer that gives Arquillian a server configured as in the guide. */
 public final class ServerExtension implements LoadableExtension {
     @Override
     public void register(ExtensionBuilder builder) {

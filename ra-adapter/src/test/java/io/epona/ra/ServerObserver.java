@@ -13,8 +13,9 @@ import org.jboss.arquillian.core.api.event.ManagerStarted;
 import org.jboss.arquillian.core.api.event.ManagerStopping;
 
 /**
- * Starts a broker, and a server with adapter and sample application, before Arquillian reads where the server is, and ends
- * them after all tests. The system properties {@code epona.home} and {@code epona.configuration} say which server.
+ * Starts a broker, and a server with adapter and sample application, before Arquillian reads the server's address, and
+ * stops them after all tests. The system properties {@code epona.home} and {@code epona.configuration} select the
+ * server.
  */
 public final class ServerObserver {
     private static final String HOME = "epona.home";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who signs on: the administrator's user, the server's, or the application's. */
+/** Sign-on with credentials from the adapter's configuration, the container, or the application. */
 class SignOnTest {
     @TempDir
     Path directory;

@@ -10,7 +10,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The archive for servers in a WildFly as it is downloaded. */
+/** Runs the resource adapter in a stock WildFly. */
 class WildFlyIT {
     private static final int ORDERS = 1_000;
 
@@ -19,7 +19,7 @@ class WildFlyIT {
         run("epona.wildfly", "wildfly.cli");
     }
 
-    /** @param home the system property that says where the server is */
+    /** @param home the system property with the server's home directory */
     static ApplicationServerDemoSettings settings(String home, String configuration, int orders) {
         String archives = System.getProperty("epona.archives");
         return new ApplicationServerDemoSettings(

@@ -5,18 +5,18 @@ import jakarta.jms.IllegalStateRuntimeException;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 
-/** Turns the unchecked exceptions of the simplified API into the checked ones that the classic API throws, and back. */
+/** Converts between the unchecked exceptions of the simplified API and the checked ones of the classic API. */
 final class Checked {
     private static final int MAX_CAUSES = 20;
 
     private Checked() {}
 
-    /** What the classic API asks of the simplified one. */
+    /** A call that the classic API delegates to the simplified API. */
     interface Call<T> {
         T call() throws JMSException;
     }
 
-    /** Something without a result. */
+    /** A call without a result. */
     interface Action {
         void run() throws JMSException;
     }
@@ -36,14 +36,14 @@ final class Checked {
         });
     }
 
-    /** What the client threw in the first place. */
+    /** Returns the client's original checked exception, or wraps {@code e} if there is none. */
     static JMSException checked(JMSRuntimeException e) {
         return e.getCause() instanceof JMSException original
                 ? original
                 : withCause(e.getMessage(), e.getErrorCode(), e);
     }
 
-    /** Why a server could not give a connection: what the client said, however often the server has wrapped it. */
+    /** Finds the client's exception among the causes of a server's failure to allocate a connection. */
     static JMSException unwrapped(Exception failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
@@ -54,7 +54,7 @@ final class Checked {
             }
             cause = cause.getCause();
         }
-        return withCause("server gives no connection: cause=" + failure.getMessage(), null, failure);
+        return withCause("server could not allocate a connection: cause=" + failure.getMessage(), null, failure);
     }
 
     static JMSException withCause(String reason, String code, Exception cause) {
@@ -64,7 +64,7 @@ final class Checked {
         return exception;
     }
 
-    /** For what the specification does not allow in a web or EJB container. */
+    /** The exception for a method that the specification forbids in a web or EJB container. */
     static IllegalStateException refused(String method) {
         return new IllegalStateException("method is not allowed in a Jakarta EE server: method=" + method);
     }

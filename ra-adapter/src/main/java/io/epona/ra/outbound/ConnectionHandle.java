@@ -22,8 +22,8 @@ import jakarta.jms.XATopicSession;
 import jakarta.resource.spi.ConnectionRequestInfo;
 
 /**
- * An application's connection in a server. It has at most one session at a time, and only that takes a connection from the pool,
- * so an application can keep this one in a field. Thread-safe.
+ * An application's connection in a server. It has at most one session at a time, and only the session takes a pooled
+ * connection, so an application can cache this handle in a field. Thread-safe.
  */
 public final class ConnectionHandle implements XAQueueConnection, XATopicConnection {
     private final ConnectionSource source;
@@ -31,13 +31,13 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
     private final Kind kind;
     private final String clientId;
     private SessionHandle session;
-    /** Keeps the physical connection that has the temporary destinations; null if there are none. */
+    /** Pins the physical connection that owns the temporary destinations; null if there are none. */
     private PhysicalConnection.Pin temporaries;
 
     private boolean isStarted;
     private boolean isClosed;
 
-    /** @param clientId that of the connection factory, or null */
+    /** @param clientId the connection factory's client id, or null */
     public ConnectionHandle(ConnectionSource source, ConnectionRequestInfo request, Kind kind, String clientId) {
         this.source = source;
         this.request = request;
@@ -45,7 +45,7 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
         this.clientId = clientId;
     }
 
-    /** Opens the session and returns both in the simplified API. Blocks as the pool does. */
+    /** Opens the session and wraps it and this connection in a context. May block on the pool. */
     public XAJMSContext asContext(int mode) {
         try {
             return ContextHandle.of(this, open(kind, mode));
@@ -87,7 +87,7 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
         session = null;
     }
 
-    /** Has later sessions work on the connection that has a temporary destination. */
+    /** Binds later sessions to the physical connection that owns a temporary destination. */
     synchronized void retain(PhysicalConnection owner) {
         if (temporaries == null && !isClosed) {
             temporaries = source.pin(owner, this);

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The pool and the transactions of a server, as the sessions of one connection factory see them. Thread-safe. */
+/** Gives the sessions of one connection factory access to the server's pool and current transaction. Thread-safe. */
 public final class ConnectionSource {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionSource.class);
 
@@ -55,7 +55,7 @@ public final class ConnectionSource {
         return connection.pin(owner, leaks);
     }
 
-    /** A server ignores local transactions and client acknowledgement. Outside one, that would come as a surprise. */
+    /** In a server, local transactions and client acknowledgement are ignored. Outside one they are rejected. */
     void checkMode(int mode) throws JMSException {
         if (mode < Session.SESSION_TRANSACTED || mode > Session.DUPS_OK_ACKNOWLEDGE) {
             throw new JMSException("session mode not allowed: mode=" + mode + " allowed=0..3");

@@ -11,7 +11,7 @@ import jakarta.jms.QueueReceiver;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicSubscriber;
 
-/** A consumer of the classic API, on the connection that its session has pinned. Threads as for a session. */
+/** A consumer of the classic API, on the connection that its session has pinned. Single-threaded, like a session. */
 final class ConsumerHandle implements QueueReceiver, TopicSubscriber {
     private final SessionHandle session;
     private final JMSConsumer consumer;

@@ -12,8 +12,8 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 
 /**
- * The simplified API on a pooled connection: proxies of a context and its producers and consumers, which delegate to the client's
- * and reject what the specification does not allow in a server. Threads as for a context.
+ * The simplified API on a pooled connection: proxies of a context and its producers and consumers, which delegate to
+ * the client and reject the methods that the specification forbids in a server. Single-threaded, like a context.
  */
 final class ContextHandle {
     private static final Set<String> REFUSED = Set.of(

@@ -19,7 +19,7 @@ import javax.transaction.xa.Xid;
  */
 final class Enlistment implements XAResource {
     private final Supplier<PhysicalConnection> connector;
-    /** Connections that have joined a branch; pinned until the transaction is over, since they hold parts of it. */
+    /** Connections that have joined a branch; pinned until the transaction completes, since they hold its work. */
     private final Map<PhysicalConnection, PhysicalConnection.Pin> joined = new HashMap<>();
 
     private volatile PhysicalConnection own;
@@ -28,7 +28,7 @@ final class Enlistment implements XAResource {
 
     private int timeoutSeconds;
 
-    /** Connects. */
+    /** Opens the first physical connection. */
     Enlistment(Supplier<PhysicalConnection> connector) {
         this.connector = connector;
         this.own = connector.get();
@@ -39,9 +39,9 @@ final class Enlistment implements XAResource {
     }
 
     /**
-     * The physical connection for a new user. Connects if an earlier user still has the present one pinned.
+     * Returns the physical connection for a new user. Opens another if an earlier user still pins the current one.
      *
-     * @throws JMSRuntimeException if that fails
+     * @throws JMSRuntimeException if connecting fails
      */
     synchronized PhysicalConnection checkOut() {
         if (!own.checkOut()) {
@@ -67,7 +67,7 @@ final class Enlistment implements XAResource {
                         || Arrays.equals(active.getGlobalTransactionId(), branch.getGlobalTransactionId()));
     }
 
-    /** Makes a pinned connection work in the same transaction as this resource, or like it in none. */
+    /** Joins a pinned connection to this resource's transaction, if any. Fails if it is in a different one. */
     synchronized void join(PhysicalConnection pinned) throws JMSException {
         BranchXid other = pinned.branch();
         if (other != null) {

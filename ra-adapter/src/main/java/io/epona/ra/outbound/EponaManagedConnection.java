@@ -21,10 +21,10 @@ import javax.security.auth.Subject;
 import javax.transaction.xa.XAResource;
 
 /**
- * What a server pools: a connection with one session, which takes part in transactions and otherwise sends and acknowledges
- * at once. Applications use it through a {@link Lease}.
+ * The managed connection that a server pools: a connection with one session, which takes part in transactions and
+ * otherwise sends and acknowledges immediately. Applications use it through a {@link Lease}.
  *
- * <p>The server lets one thread at a time work with it; a failure is reported from a thread of the client.
+ * <p>The server gives it to one thread at a time; failures are reported on a client thread.
  */
 public final class EponaManagedConnection implements ManagedConnection {
     private final Object account;
@@ -62,7 +62,7 @@ public final class EponaManagedConnection implements ManagedConnection {
         return account.equals(wanted) && !hasFailed();
     }
 
-    /** Whether the connection has failed for good. Does not block. */
+    /** Whether the connection has failed permanently. Does not block. */
     public boolean hasFailed() {
         return isFailed.get() || enlistment.own().hasFailed();
     }
@@ -153,7 +153,7 @@ public final class EponaManagedConnection implements ManagedConnection {
 
     @Override
     public void setLogWriter(PrintWriter writer) {
-        // What is worth a line is logged where the client logs.
+        // The adapter uses the client's logging.
     }
 
     @Override

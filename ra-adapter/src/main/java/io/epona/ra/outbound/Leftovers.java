@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an application may leave open on a pooled connection: a consumer that it forgot would go on taking messages for
- * nobody. Any thread.
+ * The open consumers and browsers of a session, which are closed with it. A consumer leaked on a pooled connection
+ * would keep prefetching messages that nobody receives. Thread-safe.
  */
 final class Leftovers {
     private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
@@ -27,7 +27,7 @@ final class Leftovers {
             try {
                 left.close();
             } catch (Exception e) {
-                LOG.debug("not closed, the connection has probably failed", e);
+                LOG.debug("consumer could not be closed, the connection has probably failed", e);
             }
         }
         open.clear();

@@ -9,8 +9,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * The transactions of a server that has no other resource in them: branches of an id that nobody else knows, which are
- * committed in one phase and so are never in doubt. Threads as for the connection.
+ * Implements local transactions as XA branches with a private Xid. They commit in one phase, so they are never in
+ * doubt. Used by one thread at a time, like the managed connection.
  */
 final class OnePhase implements LocalTransaction {
     private final XAResource resource;
@@ -20,7 +20,7 @@ final class OnePhase implements LocalTransaction {
         this.resource = resource;
     }
 
-    /** An id of this adapter's. */
+    /** A random Xid in this adapter's format. */
     private record Id(byte[] number) implements Xid {
         /** "epon" in ASCII. */
         private static final int FORMAT = 0x65706f6e;
@@ -49,7 +49,7 @@ final class OnePhase implements LocalTransaction {
         }
     }
 
-    /** What the resource does. */
+    /** A call to the XA resource. */
     private interface Step {
         void run() throws XAException;
     }

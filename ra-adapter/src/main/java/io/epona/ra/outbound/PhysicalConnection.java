@@ -48,7 +48,7 @@ final class PhysicalConnection {
         DETACHED
     }
 
-    /** Keeps the connection open and out of other hands. Refers weakly to its owner, so that a leaked one can be found. */
+    /** Keeps the connection open and reserved. Refers weakly to its owner, so that leaks can be detected. */
     final class Pin extends WeakReference<Object> {
         private Pin(Object owner, ReferenceQueue<Object> leaks) {
             super(owner, leaks);
@@ -153,7 +153,7 @@ final class PhysicalConnection {
         }
     }
 
-    /** Removes the connection from the pool for good. It is closed as soon as it has no pin. */
+    /** Removes the connection from the pool permanently. It is closed as soon as it has no pin. */
     synchronized void detach() {
         onFailure = cause -> {};
         enter(State.DETACHED);
@@ -168,7 +168,7 @@ final class PhysicalConnection {
         }
     }
 
-    /** Drops all that the last user has left. A connection that cannot be reset counts as failed, so the pool replaces it. */
+    /** Clears the last user's state. A connection that cannot be reset counts as failed, so the pool replaces it. */
     private void reset() {
         if (hasFailed()) {
             return;

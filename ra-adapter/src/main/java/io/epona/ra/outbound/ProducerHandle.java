@@ -10,7 +10,7 @@ import jakarta.jms.QueueSender;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicPublisher;
 
-/** A producer of the classic API on a pooled connection. Threads as for a session. */
+/** A producer of the classic API on a pooled connection. Single-threaded, like a session. */
 final class ProducerHandle implements QueueSender, TopicPublisher {
     private final RebindingProducer producer;
     /** Null if each send names one. */
@@ -67,7 +67,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
         sendOnce(to, message, deliveryMode, priority, timeToLiveMs);
     }
 
-    /** With settings that hold for this message alone. */
+    /** Sends with settings that apply to this message only. */
     private void sendOnce(Destination to, Message message, int deliveryMode, int priority, long timeToLiveMs)
             throws JMSException {
         Checked.run(() -> {

@@ -5,7 +5,10 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
 import java.util.Arrays;
 
-/** A producer of the client that follows its session to another pooled connection, with its settings. Threads as for a session. */
+/**
+ * A producer that follows its session to another pooled connection, and keeps its settings. Single-threaded, like a
+ * session.
+ */
 final class RebindingProducer {
     private final SessionHandle session;
     private JMSContext context;
@@ -35,7 +38,7 @@ final class RebindingProducer {
 
     private static JMSProducer copy(JMSProducer from, JMSProducer to) {
         from.getPropertyNames().forEach(name -> to.setProperty(name, from.getObjectProperty(name)));
-        // A JMSProducer does not say in which form it has the id; only bytes that are not UTF-8 differ from their text.
+        // JMSProducer does not reveal whether the id was set as text or bytes; they differ only for invalid UTF-8.
         byte[] correlationId = from.getJMSCorrelationIDAsBytes();
         if (!Arrays.equals(
                 correlationId,

@@ -39,9 +39,9 @@ final class SessionBinding {
     }
 
     /**
-     * Takes the first lease. Blocks as the pool does.
+     * Takes the first lease. May block on the pool.
      *
-     * @param required the connection that has the application's temporary destinations, or null
+     * @param required the connection that owns the application's temporary destinations, or null
      */
     synchronized void open(PhysicalConnection required) throws JMSException {
         pin = required == null ? null : source.pin(required, this);
@@ -62,7 +62,7 @@ final class SessionBinding {
         }
     }
 
-    /** The connection to work on, enlisted in the calling thread's transaction if there is one. May block as the pool does. */
+    /** The connection to use, enlisted in the calling thread's transaction if there is one. May block on the pool. */
     synchronized PhysicalConnection current() throws JMSException {
         checkOpen();
         Object key = source.transactionKey();

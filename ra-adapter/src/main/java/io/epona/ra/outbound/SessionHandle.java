@@ -33,17 +33,17 @@ import java.io.Serializable;
 import javax.transaction.xa.XAResource;
 
 /**
- * An application's session on a pooled connection. The arguments of {@code createSession} have no meaning in a server: in a
- * transaction the session takes part in it, otherwise it sends and acknowledges at once.
+ * An application's session on a pooled connection. A server ignores the arguments of {@code createSession}: the session
+ * takes part in the current transaction, or else sends and acknowledges immediately.
  *
- * <p>Threads as for a session.
+ * <p>Single-threaded, like any session.
  */
 final class SessionHandle implements XAQueueSession, XATopicSession, QueueSession, TopicSession {
     private final Leftovers consumers = new Leftovers();
     private final ConnectionHandle connection;
     private final SessionBinding binding;
     private final Kind kind;
-    /** What is reported outside a transaction. */
+    /** The acknowledge mode that is reported outside a transaction. */
     private final int mode;
 
     SessionHandle(ConnectionHandle connection, Kind kind, int mode) {
@@ -194,7 +194,7 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
         }
     }
 
-    /** Without a transaction there is nothing to return: each message is acknowledged as it is received. */
+    /** Does nothing outside a transaction: each message is acknowledged as it is received. */
     @Override
     public void recover() throws JMSException {
         if (isInTransaction()) {
