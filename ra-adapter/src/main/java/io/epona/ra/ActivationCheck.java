@@ -1,24 +1,25 @@
 package io.epona.ra;
 
+import static io.epona.ra.config.PropertyValues.CLUSTER;
+import static io.epona.ra.config.PropertyValues.DUPS_OK;
+import static io.epona.ra.config.PropertyValues.DURABLE;
+import static io.epona.ra.config.PropertyValues.QUEUE;
+import static io.epona.ra.config.PropertyValues.TOPIC;
+import static io.epona.ra.config.PropertyValues.contradiction;
+import static io.epona.ra.config.PropertyValues.is;
+import static io.epona.ra.config.PropertyValues.isEmpty;
+
 import io.epona.protocol.SpellingSuggestion;
-import jakarta.jms.Queue;
-import jakarta.jms.Topic;
+import io.epona.ra.inbound.BeanDeclaration;
 import jakarta.resource.spi.InvalidPropertyException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rejects activation properties that are unknown, have an invalid value, or contradict each other. */
 final class ActivationCheck {
-    static final String QUEUE = Queue.class.getName();
-    static final String TOPIC = Topic.class.getName();
-    static final String DURABLE = "Durable";
-    static final String DUPS_OK = "Dups-ok-acknowledge";
-    static final String CLUSTER = "Cluster";
-
     private static final Logger LOG = LoggerFactory.getLogger(ActivationCheck.class);
 
     private ActivationCheck() {}
@@ -93,15 +94,6 @@ final class ActivationCheck {
                 .toList();
     }
 
-    /** Compares as leniently as other providers do: without case, separators, and the package of an interface. */
-    static boolean is(String value, String constant) {
-        return value != null && normalize(value).equals(normalize(constant));
-    }
-
-    private static String normalize(String value) {
-        return value.toLowerCase(Locale.ROOT).replaceAll("(jakarta|javax)\\.jms\\.|[-_\\s]", "");
-    }
-
     private static void requireOneOf(String property, String value, String... allowed) throws InvalidPropertyException {
         if (value != null && Arrays.stream(allowed).noneMatch(constant -> is(value, constant))) {
             throw new InvalidPropertyException("activation property not allowed: property=" + property + " value="
@@ -114,14 +106,5 @@ final class ActivationCheck {
             throw new InvalidPropertyException(
                     "activation property not allowed: property=" + property + " value=" + value + " minimum=" + min);
         }
-    }
-
-    static InvalidPropertyException contradiction(String one, String other) {
-        return new InvalidPropertyException(
-                "activation properties contradict each other: property=" + one + " other=" + other);
-    }
-
-    static boolean isEmpty(String value) {
-        return value == null || value.isBlank();
     }
 }

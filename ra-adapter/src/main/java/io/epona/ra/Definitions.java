@@ -3,6 +3,8 @@ package io.epona.ra;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.ra.config.Account;
+import io.epona.ra.config.PropertyValues;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -29,13 +31,13 @@ public final class Definitions {
         }
         warnOfProperties(definition);
         String type = text(definition, "interfaceName");
-        if (ActivationCheck.is(type, ActivationCheck.QUEUE)) {
+        if (PropertyValues.is(type, PropertyValues.QUEUE)) {
             return new EponaQueue(name);
-        } else if (ActivationCheck.is(type, ActivationCheck.TOPIC)) {
+        } else if (PropertyValues.is(type, PropertyValues.TOPIC)) {
             return new EponaTopic(name);
         }
-        throw new IllegalArgumentException("interfaceName must be " + ActivationCheck.QUEUE + " or "
-                + ActivationCheck.TOPIC + ": name=" + definition.get("jndiName") + " interfaceName=" + type);
+        throw new IllegalArgumentException("interfaceName must be " + PropertyValues.QUEUE + " or "
+                + PropertyValues.TOPIC + ": name=" + definition.get("jndiName") + " interfaceName=" + type);
     }
 
     /** The JNDI name, qualified as far as its scope requires, so that two applications do not share a private queue. */

@@ -1,6 +1,10 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.ra.config.Account;
+import io.epona.ra.config.AccountSource;
+import io.epona.ra.config.PropertyValues;
+import io.epona.ra.inbound.BeanSource;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.InvalidPropertyException;
@@ -82,7 +86,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     /** Resolves {@code connectionFactoryLookup}, if it is set. */
     void lookUpFactory() throws NamingException, InvalidPropertyException {
-        if (ActivationCheck.isEmpty(connectionFactoryLookup)) {
+        if (PropertyValues.isEmpty(connectionFactoryLookup)) {
             return;
         }
         Object found = BeanSource.lookUp("connection factory", connectionFactoryLookup);
@@ -108,18 +112,18 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     /** The client id of the bean's connection, or null. */
     String connectionClientId() {
-        return ActivationCheck.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
+        return PropertyValues.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
     }
 
     /** A client id is exclusive, so among servers it can only qualify the subscription's name, as it does in Artemis. */
     String subscriptionNameOr(String beanName) {
-        String name = ActivationCheck.isEmpty(subscriptionName) ? beanName : subscriptionName;
-        return isSharedAmongServers() && !ActivationCheck.isEmpty(clientId) ? clientId + "." + name : name;
+        String name = PropertyValues.isEmpty(subscriptionName) ? beanName : subscriptionName;
+        return isSharedAmongServers() && !PropertyValues.isEmpty(clientId) ? clientId + "." + name : name;
     }
 
     private boolean isSharedAmongServers() {
-        return Boolean.TRUE.equals(shareSubscriptions) && !ActivationCheck.isEmpty(subscriptionName)
-                || ActivationCheck.is(subscriptionScope, ActivationCheck.CLUSTER);
+        return Boolean.TRUE.equals(shareSubscriptions) && !PropertyValues.isEmpty(subscriptionName)
+                || PropertyValues.is(subscriptionScope, PropertyValues.CLUSTER);
     }
 
     boolean isShared() {
@@ -127,7 +131,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     boolean isDurable() {
-        return ActivationCheck.is(subscriptionDurability, ActivationCheck.DURABLE);
+        return PropertyValues.is(subscriptionDurability, PropertyValues.DURABLE);
     }
 
     /** Other providers' ways to share a subscription are ignored for a queue, as they are there. */
@@ -136,7 +140,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     boolean isTopic() {
-        return ActivationCheck.is(destinationType, ActivationCheck.TOPIC);
+        return PropertyValues.is(destinationType, PropertyValues.TOPIC);
     }
 
     /** The JNDI name of the queue or topic or, if none is bound there, its name at the broker. */

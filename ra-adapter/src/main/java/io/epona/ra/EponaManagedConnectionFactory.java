@@ -1,7 +1,11 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.ra.config.Account;
+import io.epona.ra.config.PropertyValues;
 import io.epona.ra.outbound.EponaManagedConnection;
+import io.epona.ra.outbound.PoolUser;
+import io.epona.ra.outbound.Product;
 import io.epona.ra.outbound.UnpooledConnections;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
@@ -187,7 +191,7 @@ public final class EponaManagedConnectionFactory
             return account.withClientId(null);
         }
         String id = clientIdOf(request);
-        return ActivationCheck.isEmpty(id) ? account : account.withClientId(id);
+        return PropertyValues.isEmpty(id) ? account : account.withClientId(id);
     }
 
     String clientIdOf(ConnectionRequestInfo request) {

@@ -1,6 +1,14 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.ra.config.Account;
+import io.epona.ra.config.AccountSource;
+import io.epona.ra.inbound.Activation;
+import io.epona.ra.inbound.ActivationConfig;
+import io.epona.ra.inbound.BeanDeclaration;
+import io.epona.ra.inbound.Faults;
+import io.epona.ra.recovery.BeanResources;
+import io.epona.ra.recovery.Recovery;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.resource.NotSupportedException;
@@ -124,7 +132,8 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         BeanDeclaration declared = BeanDeclaration.of(endpoints);
         ActivationCheck.checkDeclared(declared, own);
         own.validate();
-        Activation bean = new Activation(this, endpoints, own, declared);
+        ActivationConfig config = new ActivationSpecConfig(own, this);
+        Activation bean = new Activation(runtime, beanResources, endpoints, config, declared);
         bean.resolve();
         beans.put(new Bean(endpoints, own), bean);
         bean.start();

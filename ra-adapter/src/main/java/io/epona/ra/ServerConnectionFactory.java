@@ -1,5 +1,7 @@
 package io.epona.ra;
 
+import io.epona.ra.config.Account;
+import io.epona.ra.config.AccountSource;
 import io.epona.ra.outbound.ConnectionHandle;
 import io.epona.ra.outbound.ConnectionSource;
 import io.epona.ra.outbound.Kind;

@@ -1,5 +1,6 @@
 package io.epona.ra;
 
+import io.epona.ra.config.Account;
 import jakarta.resource.spi.ConnectionRequestInfo;
 import java.io.Serializable;
 

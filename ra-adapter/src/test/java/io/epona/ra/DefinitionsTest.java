@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.ra.config.Account;
 import io.epona.ra.outbound.UnpooledConnections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.config;
 
 /** Supplies the default broker URI and credentials to components that do not set their own. */
-interface AccountSource {
+public interface AccountSource {
     Account account();
 }

@@ -1,7 +1,8 @@
-package io.epona.ra;
+package io.epona.ra.recovery;
 
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.PoolableXAContext;
+import io.epona.ra.config.Account;
 import jakarta.jms.JMSRuntimeException;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,11 +12,11 @@ import javax.transaction.xa.XAResource;
  * The connections on which a server recovers in-doubt transactions. The server requests them on every recovery pass and
  * never releases them, so one is cached for each broker and user until the adapter stops. Thread-safe.
  */
-final class Recovery {
+public final class Recovery {
     private final EponaRuntime runtime;
     private final Map<Account, PoolableXAContext> contexts = new HashMap<>();
 
-    Recovery(EponaRuntime runtime) {
+    public Recovery(EponaRuntime runtime) {
         this.runtime = runtime;
     }
 
@@ -24,7 +25,7 @@ final class Recovery {
      *
      * @throws JMSRuntimeException if the broker is unreachable or rejects the user
      */
-    synchronized XAResource resource(Account account) {
+    public synchronized XAResource resource(Account account) {
         PoolableXAContext context = contexts.get(account);
         if (context == null || context.hasFailed()) {
             close(contexts.remove(account));
@@ -34,7 +35,7 @@ final class Recovery {
         return context.getXAResource();
     }
 
-    synchronized void close() {
+    public synchronized void close() {
         contexts.values().forEach(Recovery::close);
         contexts.clear();
     }

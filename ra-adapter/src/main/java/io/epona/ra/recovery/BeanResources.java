@@ -1,5 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.recovery;
 
+import io.epona.ra.config.Account;
 import jakarta.resource.spi.ConnectionManager;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,12 +12,12 @@ import javax.transaction.xa.XAResource;
  * Wraps the XA resources of message-driven beans for the transaction manager. In WildFly the wrapper carries the JNDI
  * name of a connection factory, which recovery needs. Thread-safe.
  */
-final class BeanResources {
+public final class BeanResources {
     /** Keyed by connection URI. */
     private final Map<String, ConnectionManager> pools = new ConcurrentHashMap<>();
 
     /** Registers the pool of a connection factory. Its JNDI name is available once the factory is bound. */
-    void addPool(Account account, ConnectionManager pool) {
+    public void addPool(Account account, ConnectionManager pool) {
         pools.put(account.url(), pool);
     }
 
@@ -25,7 +26,7 @@ final class BeanResources {
      *
      * @param server the server's class loader
      */
-    UnaryOperator<XAResource> of(Account account, ClassLoader server) {
+    public UnaryOperator<XAResource> of(Account account, ClassLoader server) {
         Class<?> type = WildFlyTypes.namedResource(server);
         if (type == null) {
             return BeanResource::new;

@@ -1,5 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.recovery;
 
+import io.epona.ra.outbound.Product;
 import java.util.function.Supplier;
 import javax.transaction.xa.XAResource;
 import org.jboss.tm.XAResourceWrapper;

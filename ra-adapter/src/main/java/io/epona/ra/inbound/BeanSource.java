@@ -1,11 +1,12 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
-import static io.epona.ra.ActivationCheck.isEmpty;
+import static io.epona.ra.config.PropertyValues.isEmpty;
 
 import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.ra.config.PropertyValues;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -25,7 +26,7 @@ import javax.naming.NamingException;
  * @param destination the queue or topic
  * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's destination
  */
-record BeanSource(EponaActivationSpec spec, String subscription, EponaDestination destination, boolean isUnbound) {
+public record BeanSource(ActivationConfig spec, String subscription, EponaDestination destination, boolean isUnbound) {
     /**
      * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only during
      * endpoint activation.
@@ -33,7 +34,7 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
      * @throws NamingException if a JNDI name is not bound, as yet
      * @throws InvalidPropertyException if the properties name no destination that the bean can consume from
      */
-    static BeanSource of(EponaActivationSpec spec, BeanDeclaration bean)
+    static BeanSource of(ActivationConfig spec, BeanDeclaration bean)
             throws NamingException, InvalidPropertyException {
         BeanSource source;
         try {
@@ -42,26 +43,26 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
             throw new InvalidPropertyException("bean's destination is not valid: " + e.getMessage(), e);
         }
         EponaDestination found = source.destination;
-        if (spec.getDestinationType() != null && spec.isTopic() == found.isQueue()) {
-            throw ActivationCheck.contradiction("destinationType=" + spec.getDestinationType(), "destination=" + found);
+        if (spec.destinationType() != null && spec.isTopic() == found.isQueue()) {
+            throw PropertyValues.contradiction("destinationType=" + spec.destinationType(), "destination=" + found);
         } else if (found.isQueue() && spec.needsTopic()) {
             throw new InvalidPropertyException("a queue has no subscriptions: name a topic, with destinationType="
-                    + ActivationCheck.TOPIC + ": destination=" + found);
+                    + PropertyValues.TOPIC + ": destination=" + found);
         }
         return source;
     }
 
     /** Whether only a thread with the bean's naming context can look the destination up. */
-    static boolean hasScopedName(EponaActivationSpec spec, BeanDeclaration bean) {
-        return Stream.of(spec.getDestinationLookup(), spec.getDestination(), bean.mappedName())
+    static boolean hasScopedName(ActivationConfig spec, BeanDeclaration bean) {
+        return Stream.of(spec.destinationLookup(), spec.destination(), bean.mappedName())
                 .anyMatch(name -> name != null && name.matches("java:(app|module|comp)/.*"));
     }
 
-    private static BeanSource resolve(EponaActivationSpec spec, BeanDeclaration bean, String subscription)
+    private static BeanSource resolve(ActivationConfig spec, BeanDeclaration bean, String subscription)
             throws NamingException, InvalidPropertyException {
-        String name = spec.getDestination();
-        if (!isEmpty(spec.getDestinationLookup())) {
-            return new BeanSource(spec, subscription, lookUp(spec.getDestinationLookup()), false);
+        String name = spec.destination();
+        if (!isEmpty(spec.destinationLookup())) {
+            return new BeanSource(spec, subscription, lookUp(spec.destinationLookup()), false);
         } else if (isEmpty(name) && bean.mappedName().isEmpty()) {
             throw new InvalidPropertyException("bean has no destination: set destination or destinationLookup");
         } else if (isEmpty(name) || name.startsWith("java:")) {
@@ -71,7 +72,7 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
         boolean isUnbound = false;
         try {
             // JNDI would take a name with a colon for the URL of a remote naming service.
-            if (!Boolean.FALSE.equals(spec.getUseJNDI()) && !name.contains(":")) {
+            if (!Boolean.FALSE.equals(spec.useJndi()) && !name.contains(":")) {
                 bound = asOwn(InitialContext.doLookup(name));
             }
         } catch (NamingException e) {
@@ -95,7 +96,7 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
     }
 
     /** @throws NamingException with the remedy in its message */
-    static Object lookUp(String kind, String jndiName) throws NamingException {
+    public static Object lookUp(String kind, String jndiName) throws NamingException {
         try {
             return InitialContext.doLookup(jndiName);
         } catch (NamingException e) {
@@ -127,7 +128,7 @@ record BeanSource(EponaActivationSpec spec, String subscription, EponaDestinatio
      * @param hasClientId whether the session's connection has a client id
      */
     MessageConsumer open(Session session, boolean hasClientId) throws JMSException {
-        String selector = spec.getMessageSelector();
+        String selector = spec.messageSelector();
         if (!(destination instanceof Topic topic) || !spec.isDurable() && !spec.isShared()) {
             return session.createConsumer(destination, selector);
         } else if (!spec.isDurable()) {

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs the failures that prevent delivery to a bean, throttled to the 1st, 10th, 100th, ... repetition. Thread-safe.
  */
-final class Faults {
+public final class Faults {
     private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
 
     private final String bean;
@@ -17,12 +17,12 @@ final class Faults {
     private long count;
     private long nextTold;
 
-    Faults(String bean) {
+    public Faults(String bean) {
         this.bean = bean;
     }
 
     /** @param problem constant text that identifies repetitions; the cause's message may differ each time */
-    synchronized void add(String problem, Exception cause) {
+    public synchronized void add(String problem, Exception cause) {
         String fault = problem + " " + kind(cause);
         if (!fault.equals(last)) {
             last = fault;

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
 /** Makes the client redeliver a message. Has no stack trace, which would only clutter the log. */
 final class UndeliveredException extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.recovery;
 
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;

@@ -1,7 +1,10 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
+import io.epona.jms.EponaRuntime;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.transport.IsolatedThreads;
+import io.epona.ra.config.Account;
+import io.epona.ra.recovery.BeanResources;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.XAConnection;
@@ -29,16 +32,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The lock is held while connecting, so {@link #stop} waits for an attempt in progress.
  */
-final class Activation {
+public final class Activation {
     private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
     /** How often an unbound {@code destination} is looked up again: a server deploys its archives in parallel. */
     private static final int LOOKUP_RETRIES = 30;
     /** Fewer for a durable subscription, because it waits for them. */
     private static final int DURABLE_LOOKUP_RETRIES = 5;
 
-    private final EponaResourceAdapter adapter;
+    private final EponaRuntime runtime;
+    private final BeanResources xaResources;
     private final MessageEndpointFactory endpoints;
-    private final EponaActivationSpec spec;
+    private final ActivationConfig spec;
     private final BeanDeclaration declared;
     private final String name;
     /** The server's context class loader for this bean, needed for its JNDI lookups. */
@@ -53,12 +57,14 @@ final class Activation {
     private boolean isOpening;
     private int lookupsLeft;
 
-    Activation(
-            EponaResourceAdapter adapter,
+    public Activation(
+            EponaRuntime runtime,
+            BeanResources xaResources,
             MessageEndpointFactory endpoints,
-            EponaActivationSpec spec,
+            ActivationConfig spec,
             BeanDeclaration declared) {
-        this.adapter = adapter;
+        this.runtime = runtime;
+        this.xaResources = xaResources;
         this.endpoints = endpoints;
         this.spec = spec;
         this.declared = declared;
@@ -73,7 +79,7 @@ final class Activation {
      *
      * @throws InvalidPropertyException if the configuration is wrong in a way that waiting cannot fix
      */
-    synchronized void resolve() throws InvalidPropertyException {
+    public synchronized void resolve() throws InvalidPropertyException {
         try {
             source = BeanSource.of(spec, declared);
         } catch (NamingException e) {
@@ -81,7 +87,7 @@ final class Activation {
         }
         try {
             spec.lookUpFactory();
-            spec.accountWithin(adapter).factory(adapter.runtime());
+            spec.connectionParameters().factory(runtime);
         } catch (NamingException e) {
             LOG.debug("connection factory is not bound yet: bean={}", name, e);
         } catch (IllegalArgumentException | JMSRuntimeException e) {
@@ -91,7 +97,7 @@ final class Activation {
     }
 
     /** Connects in the background. At most one thread retries at a time. */
-    synchronized void start() {
+    public synchronized void start() {
         if (!isOpening) {
             isOpening = true;
             run(this::openAll);
@@ -178,14 +184,14 @@ final class Activation {
     }
 
     private void connect() throws JMSException, NamingException, InvalidPropertyException {
-        Account common = spec.accountWithin(adapter);
+        Account common = spec.connectionParameters();
         String clientId = spec.connectionClientId();
         Account account = clientId == null ? common : common.withClientId(clientId);
         configureRedelivery(account);
-        resources = adapter.beanResources().of(common, endpoints.getClass().getClassLoader());
-        connection = account.withBatch(spec.batchLength())
+        resources = xaResources.of(common, endpoints.getClass().getClassLoader());
+        connection = account.withBatch(spec.prefetch())
                 .named(name)
-                .factory(adapter.runtime())
+                .factory(runtime)
                 .createXAConnection();
         XAConnection connected = connection;
         connection.setExceptionListener(failure -> run(() -> reopen(connected, failure)));
@@ -204,9 +210,9 @@ final class Activation {
 
     private void configureRedelivery(Account account) throws JMSException {
         Map<String, String> properties = new HashMap<>();
-        put(properties, "maxDeliveries", spec.getMaxDeliveries());
-        put(properties, "redeliveryDelayMs", spec.getRedeliveryDelayMs());
-        put(properties, "deadLetterQueue", spec.getDeadLetterQueue());
+        put(properties, "maxDeliveries", spec.maxDeliveries());
+        put(properties, "redeliveryDelayMs", spec.redeliveryDelayMs());
+        put(properties, "deadLetterQueue", spec.deadLetterQueue());
         if (properties.isEmpty()) {
             return;
         }
@@ -226,7 +232,7 @@ final class Activation {
     }
 
     /** Blocks until deliveries in progress have completed. */
-    void stop() {
+    public void stop() {
         stop.request();
         synchronized (this) {
             close();

@@ -1,5 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
+import io.epona.ra.config.PropertyValues;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
@@ -78,7 +79,7 @@ final class BeanSession implements MessageListener {
             UnaryOperator<XAResource> resources)
             throws JMSException, ResourceException {
         boolean isTransacted = isTransacted(endpoints);
-        boolean isLazy = ActivationCheck.is(source.spec().getAcknowledgeMode(), ActivationCheck.DUPS_OK);
+        boolean isLazy = PropertyValues.is(source.spec().acknowledgeMode(), PropertyValues.DUPS_OK);
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isLazy ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);

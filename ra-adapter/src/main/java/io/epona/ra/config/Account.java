@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.config;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
@@ -18,19 +18,19 @@ import java.util.regex.Pattern;
  * @param userName the user; null or empty for none
  * @param password the user's password
  */
-record Account(String url, String userName, String password) {
+public record Account(String url, String userName, String password) {
     /** Matches the option with one separator: the preceding one if it is last, otherwise the following one. */
     private static final Pattern CLIENT_ID = Pattern.compile(
             "[?&]" + UriText.CLIENT_ID.key() + "=[^&]*$|(?<=[?&])" + UriText.CLIENT_ID.key() + "=[^&]*&");
 
     private static final Account LOCAL = new Account(new EponaXAConnectionFactory().uri(), null, null);
 
-    static Account of(EponaConnectionFactory factory) {
+    public static Account of(EponaConnectionFactory factory) {
         return new Account(factory.getUrl(), factory.getUserName(), factory.getPassword());
     }
 
     /** Fills unset values from {@code other}. User and password are taken as a pair. */
-    Account or(Account other) {
+    public Account or(Account other) {
         boolean hasUser = userName != null && !userName.isEmpty();
         return new Account(
                 url == null || url.isBlank() ? other.url : url,
@@ -39,7 +39,7 @@ record Account(String url, String userName, String password) {
     }
 
     /** Clears values that equal the given ones: Open Liberty copies the adapter's properties to each bean. */
-    Account without(Account repeated) {
+    public Account without(Account repeated) {
         boolean isSameUser = Objects.equals(userName, repeated.userName) && Objects.equals(password, repeated.password);
         return new Account(
                 Objects.equals(url, repeated.url) ? null : url,
@@ -48,22 +48,22 @@ record Account(String url, String userName, String password) {
     }
 
     /** Defaults an unset URI to a local broker with default settings. */
-    Account orLocal() {
+    public Account orLocal() {
         return or(LOCAL);
     }
 
     /** Sets the prefetch, in messages, unless the URI sets it. */
-    Account withBatch(int batch) {
+    public Account withBatch(int batch) {
         return with(UriOption.PREFETCH_MESSAGES.key(), Integer.toString(batch));
     }
 
     /** Sets the connection name that administrators see, unless the URI sets it. */
-    Account named(String name) {
+    public Account named(String name) {
         return with(UriText.CONNECTION_NAME.key(), URLEncoder.encode(name, StandardCharsets.UTF_8));
     }
 
     /** Replaces the client id in the URI; null removes it. */
-    Account withClientId(String clientId) {
+    public Account withClientId(String clientId) {
         Account anonymous = new Account(CLIENT_ID.matcher(url).replaceAll(""), userName, password);
         return clientId == null
                 ? anonymous
@@ -84,14 +84,14 @@ record Account(String url, String userName, String password) {
      * @throws IllegalArgumentException if the URI is invalid
      * @throws JMSRuntimeException if the user name is invalid
      */
-    EponaXAConnectionFactory factory(EponaRuntime runtime) {
+    public EponaXAConnectionFactory factory(EponaRuntime runtime) {
         // A server's transaction manager accepts a rollback from any XA call, so let end() return early.
         Account prompt = with(UriOption.EARLY_BRANCH_ENDS.key(), "1");
         return new EponaXAConnectionFactory(prompt.url, userName, password).with(runtime);
     }
 
     /** As {@link #factory}, for connections that no server manages. */
-    EponaConnectionFactory localFactory(EponaRuntime runtime) {
+    public EponaConnectionFactory localFactory(EponaRuntime runtime) {
         return new EponaConnectionFactory(url, userName, password).with(runtime);
     }
 

@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.recovery;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +11,7 @@ final class WildFlyTypes extends ClassLoader {
     private static final String SERVER_PACKAGE = "org.jboss.tm.";
 
     /** A string, because the adapter's own class loader cannot load the class. */
-    private static final String OWN = "io.epona.ra.NamedBeanResource";
+    private static final String OWN = "io.epona.ra.recovery.NamedBeanResource";
 
     private final ClassLoader server;
 

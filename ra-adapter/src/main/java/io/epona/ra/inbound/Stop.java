@@ -1,4 +1,4 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

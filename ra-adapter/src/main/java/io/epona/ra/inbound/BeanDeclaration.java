@@ -1,5 +1,6 @@
-package io.epona.ra;
+package io.epona.ra.inbound;
 
+import io.epona.ra.config.PropertyValues;
 import jakarta.jms.MessageListener;
 import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
@@ -19,9 +20,9 @@ import javax.naming.NamingException;
  * @param mappedName the JNDI name of its destination, by the convention of GlassFish; empty for none
  * @param properties the names of the activation properties in the annotation
  */
-record BeanDeclaration(String name, String mappedName, List<String> properties) {
+public record BeanDeclaration(String name, String mappedName, List<String> properties) {
     /** Call during endpoint activation, when the thread has the bean's naming context. */
-    static BeanDeclaration of(MessageEndpointFactory endpoints) throws InvalidPropertyException {
+    public static BeanDeclaration of(MessageEndpointFactory endpoints) throws InvalidPropertyException {
         Class<?> type = endpoints.getEndpointClass();
         String ejbName = "";
         String mappedName = "";
@@ -37,7 +38,7 @@ record BeanDeclaration(String name, String mappedName, List<String> properties) 
         }
         String name = endpoints.getActivationName();
         // WildFly gives all beans the same activation name: the adapter's name plus the listener interface.
-        if (type != null && (ActivationCheck.isEmpty(name) || name.endsWith(MessageListener.class.getName()))) {
+        if (type != null && (PropertyValues.isEmpty(name) || name.endsWith(MessageListener.class.getName()))) {
             name = qualify(ejbName.isEmpty() ? type.getSimpleName() : ejbName);
         }
         return new BeanDeclaration(name, mappedName, properties);

@@ -1,10 +1,10 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
 /** Names a pooled connection after the application whose code the calling thread is running. */
-final class PoolUser {
+public final class PoolUser {
     /** The Jakarta EE platform binds this name in every application. */
     private static final String APPLICATION = "java:app/AppName";
     /** Used when the server itself connects, to prefill its pool or to recover. */
@@ -12,7 +12,7 @@ final class PoolUser {
 
     private PoolUser() {}
 
-    static String name() {
+    public static String name() {
         try {
             return InitialContext.doLookup(APPLICATION) instanceof String application ? application : SERVER;
         } catch (NamingException e) {

@@ -1,11 +1,11 @@
-package io.epona.ra;
+package io.epona.ra.outbound;
 
 import jakarta.resource.spi.ManagedConnectionMetaData;
 
 /** The metadata that a server displays for a pooled connection. */
-record Product(String userName) implements ManagedConnectionMetaData {
-    static final String NAME = "Epona";
-    static final String VERSION = "0.1";
+public record Product(String userName) implements ManagedConnectionMetaData {
+    public static final String NAME = "Epona";
+    public static final String VERSION = "0.1";
 
     @Override
     public String getEISProductName() {
