@@ -1,13 +1,13 @@
 package io.epona.ra;
 
-import io.epona.ra.config.Account;
-import io.epona.ra.config.AccountSource;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.ConnectionParametersSource;
 import io.epona.ra.inbound.ActivationConfig;
 import jakarta.resource.spi.InvalidPropertyException;
 import javax.naming.NamingException;
 
 /** Exposes an activation spec to the inbound package, without adding JavaBean properties that a server would see. */
-record ActivationSpecConfig(EponaActivationSpec spec, AccountSource adapter) implements ActivationConfig {
+record ActivationSpecConfig(EponaActivationSpec spec, ConnectionParametersSource adapter) implements ActivationConfig {
     @Override
     public String destination() {
         return spec.getDestination();
@@ -85,7 +85,7 @@ record ActivationSpecConfig(EponaActivationSpec spec, AccountSource adapter) imp
 
     @Override
     public int prefetch() {
-        return spec.batchLength();
+        return spec.prefetch();
     }
 
     @Override
@@ -99,7 +99,7 @@ record ActivationSpecConfig(EponaActivationSpec spec, AccountSource adapter) imp
     }
 
     @Override
-    public Account connectionParameters() throws NamingException, InvalidPropertyException {
-        return spec.accountWithin(adapter);
+    public ConnectionParameters connectionParameters() throws NamingException, InvalidPropertyException {
+        return spec.effectiveParameters(adapter);
     }
 }

@@ -3,7 +3,7 @@ package io.epona.ra;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import io.epona.ra.config.Account;
+import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.PropertyValues;
 import java.util.Map;
 import java.util.Set;
@@ -70,7 +70,7 @@ public final class Definitions {
         SignOn signOn =
                 new SignOn(text(definition, "user"), text(definition, "password"), text(definition, "clientId"));
         if (configured instanceof EponaConnectionFactory client) {
-            return signOn.applyTo(Account.of(client)).localFactory(null);
+            return signOn.applyTo(ConnectionParameters.of(client)).localFactory(null);
         }
         ServerConnectionFactory pooled = ((ServerConnectionFactory) configured).with(signOn);
         return Boolean.FALSE.equals(definition.get("transactional")) ? pooled.unmanaged() : pooled;

@@ -1,10 +1,10 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.ra.config.Account;
-import io.epona.ra.config.AccountSource;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.ConnectionParametersSource;
 import io.epona.ra.config.PropertyValues;
-import io.epona.ra.inbound.BeanSource;
+import io.epona.ra.inbound.MdbDestination;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.InvalidPropertyException;
@@ -26,7 +26,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     private transient ResourceAdapter adapter;
     /** Kept from the activation: the recovery thread cannot see the application's JNDI names. */
-    private transient volatile AccountSource factory;
+    private transient volatile ConnectionParametersSource factory;
 
     private String destination;
     private String destinationLookup;
@@ -53,7 +53,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     /** @throws InvalidPropertyException naming the invalid property, or the two that contradict each other */
     @Override
     public void validate() throws InvalidPropertyException {
-        ActivationCheck.check(this);
+        ActivationSpecValidator.check(this);
     }
 
     @Override
@@ -63,7 +63,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     @Override
     public void setResourceAdapter(ResourceAdapter newAdapter) throws ResourceException {
-        if (!(newAdapter instanceof AccountSource)) {
+        if (!(newAdapter instanceof ConnectionParametersSource)) {
             throw new ResourceException("resource adapter is not Epona's: class=" + newAdapter);
         }
         adapter = newAdapter;
@@ -74,14 +74,14 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         return isTopic && !isShared() ? 1 : maxSessions == null ? DEFAULT_SESSIONS : maxSessions;
     }
 
-    int batchLength() {
+    int prefetch() {
         return batch == null ? DEFAULT_BATCH : batch;
     }
 
     /** The URI and credentials that are set on this bean itself. */
-    Account account() {
-        Account said = new Account(url, userName, password);
-        return adapter == null ? said : said.without(((AccountSource) adapter).account());
+    ConnectionParameters ownParameters() {
+        ConnectionParameters configured = new ConnectionParameters(url, userName, password);
+        return adapter == null ? configured : configured.withoutInherited(((ConnectionParametersSource) adapter).parameters());
     }
 
     /** Resolves {@code connectionFactoryLookup}, if it is set. */
@@ -89,10 +89,10 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         if (PropertyValues.isEmpty(connectionFactoryLookup)) {
             return;
         }
-        Object found = BeanSource.lookUp("connection factory", connectionFactoryLookup);
+        Object found = MdbDestination.lookUp("connection factory", connectionFactoryLookup);
         if (found instanceof EponaConnectionFactory unmanaged) {
-            factory = () -> Account.of(unmanaged);
-        } else if (found instanceof AccountSource own) {
+            factory = () -> ConnectionParameters.of(unmanaged);
+        } else if (found instanceof ConnectionParametersSource own) {
             factory = own;
         } else {
             throw new InvalidPropertyException("not a connection factory of Epona: name one of Epona's adapter:"
@@ -102,12 +102,12 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     /** The effective URI and credentials: the bean's, else its connection factory's, else the adapter's. */
-    Account accountWithin(AccountSource parent) throws NamingException, InvalidPropertyException {
+    ConnectionParameters effectiveParameters(ConnectionParametersSource parent) throws NamingException, InvalidPropertyException {
         if (factory == null) {
             lookUpFactory();
         }
-        Account own = factory == null ? account() : account().or(factory.account());
-        return own.or(parent.account()).orLocal();
+        ConnectionParameters own = factory == null ? ownParameters() : ownParameters().withDefaults(factory.parameters());
+        return own.withDefaults(parent.parameters()).withLocalDefault();
     }
 
     /** The client id of the bean's connection, or null. */

@@ -1,11 +1,11 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
-import io.epona.ra.config.Account;
+import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.PropertyValues;
 import io.epona.ra.outbound.EponaManagedConnection;
-import io.epona.ra.outbound.PoolUser;
-import io.epona.ra.outbound.Product;
+import io.epona.ra.outbound.PooledConnectionName;
+import io.epona.ra.outbound.PooledConnectionMetaData;
 import io.epona.ra.outbound.UnpooledConnections;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
@@ -101,9 +101,9 @@ public final class EponaManagedConnectionFactory
     }
 
     /** The effective URI and credentials: this factory's, else the adapter's, else the defaults. */
-    Account account() {
-        Account here = new Account(url, userName, password);
-        return (adapter == null ? here : here.or(adapter.account())).orLocal();
+    ConnectionParameters parameters() {
+        ConnectionParameters here = new ConnectionParameters(url, userName, password);
+        return (adapter == null ? here : here.withDefaults(adapter.parameters())).withLocalDefault();
     }
 
     EponaRuntime runtime() {
@@ -117,11 +117,11 @@ public final class EponaManagedConnectionFactory
 
     @Override
     public Object createConnectionFactory(ConnectionManager connectionManager) throws ResourceException {
-        checkAccount();
+        checkParameters();
         if (isInApplicationClient()) {
-            return accountOf(null, SignOn.NONE).localFactory(runtime());
+            return parametersOf(null, SignOn.NONE).localFactory(runtime());
         } else if (adapter != null) {
-            adapter.beanResources().addPool(account(), connectionManager);
+            adapter.beanResources().addPool(parameters(), connectionManager);
         }
         return new ServerConnectionFactory(this, connectionManager);
     }
@@ -138,13 +138,13 @@ public final class EponaManagedConnectionFactory
     /** For use outside a server: the rules of a server apply, but connections are neither pooled nor enlisted. */
     @Override
     public Object createConnectionFactory() throws ResourceException {
-        checkAccount();
+        checkParameters();
         return new ServerConnectionFactory(this, new UnpooledConnections());
     }
 
-    private void checkAccount() throws InvalidPropertyException {
+    private void checkParameters() throws InvalidPropertyException {
         try {
-            account().factory(runtime());
+            parameters().xaFactory(runtime());
         } catch (IllegalArgumentException | JMSRuntimeException e) {
             throw new InvalidPropertyException(e.getMessage(), e);
         }
@@ -153,8 +153,8 @@ public final class EponaManagedConnectionFactory
     @Override
     public ManagedConnection createManagedConnection(Subject subject, ConnectionRequestInfo request)
             throws ResourceException {
-        Account account = accountOf(subject, request);
-        Account configured = accountOf(null, request);
+        ConnectionParameters account = parametersOf(subject, request);
+        ConnectionParameters configured = parametersOf(null, request);
         if (request != null || account.equals(configured)) {
             return open(account);
         }
@@ -168,12 +168,12 @@ public final class EponaManagedConnectionFactory
         }
     }
 
-    private ManagedConnection open(Account account) throws ResourceException {
+    private ManagedConnection open(ConnectionParameters account) throws ResourceException {
         try {
             return new EponaManagedConnection(
                     account,
-                    new Product(account.userName()),
-                    () -> account.named(PoolUser.name()).factory(runtime()).createXAContext());
+                    new PooledConnectionMetaData(account.userName()),
+                    () -> account.withConnectionName(PooledConnectionName.name()).xaFactory(runtime()).createXAContext());
         } catch (JMSSecurityRuntimeException e) {
             throw new SecurityException(e.getMessage(), e);
         } catch (JMSRuntimeException | IllegalArgumentException e) {
@@ -185,8 +185,8 @@ public final class EponaManagedConnectionFactory
      * The settings for a new connection. A client id is exclusive, so only application connections get it; they always
      * come with a request. A recovery connection has no request, and the server may keep it open indefinitely.
      */
-    private Account accountOf(Subject subject, ConnectionRequestInfo request) throws ResourceException {
-        Account account = signOn(subject, request);
+    private ConnectionParameters parametersOf(Subject subject, ConnectionRequestInfo request) throws ResourceException {
+        ConnectionParameters account = signOn(subject, request);
         if (request == null) {
             return account.withClientId(null);
         }
@@ -199,20 +199,20 @@ public final class EponaManagedConnectionFactory
     }
 
     /** Container-managed sign-on passes a subject, the application a request; recovery may pass neither. */
-    private Account signOn(Subject subject, ConnectionRequestInfo request) throws ResourceException {
+    private ConnectionParameters signOn(Subject subject, ConnectionRequestInfo request) throws ResourceException {
         if (subject != null) {
             for (PasswordCredential credential : subject.getPrivateCredentials(PasswordCredential.class)) {
                 if (credential.getManagedConnectionFactory() == null
                         || equals(credential.getManagedConnectionFactory())) {
-                    return new Account(null, credential.getUserName(), new String(credential.getPassword()))
-                            .or(account());
+                    return new ConnectionParameters(null, credential.getUserName(), new String(credential.getPassword()))
+                            .withDefaults(parameters());
                 }
             }
         }
         if (request == null) {
-            return account();
+            return parameters();
         } else if (request instanceof SignOn signOn) {
-            return new Account(null, signOn.userName(), signOn.password()).or(account());
+            return new ConnectionParameters(null, signOn.userName(), signOn.password()).withDefaults(parameters());
         }
         throw new ResourceException("request is not Epona's: class=" + request.getClass());
     }
@@ -221,7 +221,7 @@ public final class EponaManagedConnectionFactory
     @SuppressWarnings("rawtypes")
     public ManagedConnection matchManagedConnections(Set candidates, Subject subject, ConnectionRequestInfo request)
             throws ResourceException {
-        Account account = accountOf(subject, request);
+        ConnectionParameters account = parametersOf(subject, request);
         for (Object candidate : candidates) {
             if (candidate instanceof EponaManagedConnection own && own.isFor(account)) {
                 return own;

@@ -1,14 +1,14 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
-import io.epona.ra.config.Account;
-import io.epona.ra.config.AccountSource;
-import io.epona.ra.inbound.Activation;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.ConnectionParametersSource;
+import io.epona.ra.inbound.EndpointActivation;
 import io.epona.ra.inbound.ActivationConfig;
-import io.epona.ra.inbound.BeanDeclaration;
-import io.epona.ra.inbound.Faults;
-import io.epona.ra.recovery.BeanResources;
-import io.epona.ra.recovery.Recovery;
+import io.epona.ra.inbound.MdbDeclaration;
+import io.epona.ra.inbound.DeliveryFailureLog;
+import io.epona.ra.recovery.MdbXaResourceFactory;
+import io.epona.ra.recovery.XaRecoveryConnections;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.resource.NotSupportedException;
@@ -36,25 +36,25 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The server sets the properties before it calls {@link #start}; thread-safe after that.
  */
-public final class EponaResourceAdapter implements ResourceAdapter, AccountSource {
+public final class EponaResourceAdapter implements ResourceAdapter, ConnectionParametersSource {
     private static final Logger LOG = LoggerFactory.getLogger(EponaResourceAdapter.class);
 
     private String url;
     private String userName;
     private String password;
     private volatile TransactionSynchronizationRegistry transactions;
-    private final Map<Bean, Activation> beans = new ConcurrentHashMap<>();
+    private final Map<ActivationKey, EndpointActivation> beans = new ConcurrentHashMap<>();
     /**
      * Closes connections that the server leaks: WildFly's recovery may open one during undeployment and never close it.
      */
     private final EponaRuntime runtime = new EponaRuntime();
 
-    private final BeanResources beanResources = new BeanResources();
-    private final Recovery recovery = new Recovery(runtime);
-    private final Faults recoveryFaults = new Faults("any");
+    private final MdbXaResourceFactory beanResources = new MdbXaResourceFactory();
+    private final XaRecoveryConnections recovery = new XaRecoveryConnections(runtime);
+    private final DeliveryFailureLog recoveryFaults = new DeliveryFailureLog("any");
 
     /** The pair by which the server identifies an activation. */
-    private record Bean(MessageEndpointFactory endpoints, ActivationSpec spec) {}
+    private record ActivationKey(MessageEndpointFactory endpoints, ActivationSpec spec) {}
 
     /** The connection URI, null for a broker with default settings on this machine. */
     public String getUrl() {
@@ -87,8 +87,8 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
     }
 
     @Override
-    public Account account() {
-        return new Account(url, userName, password);
+    public ConnectionParameters parameters() {
+        return new ConnectionParameters(url, userName, password);
     }
 
     /** The client runtime that all connections of the adapter share, and are closed with. */
@@ -96,7 +96,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         return runtime;
     }
 
-    BeanResources beanResources() {
+    MdbXaResourceFactory beanResources() {
         return beanResources;
     }
 
@@ -112,7 +112,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
 
     @Override
     public void stop() {
-        beans.values().forEach(Activation::stop);
+        beans.values().forEach(EndpointActivation::stop);
         beans.clear();
         recovery.close();
         transactions = null;
@@ -129,20 +129,20 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         if (!(spec instanceof EponaActivationSpec own)) {
             throw new NotSupportedException("activation spec is not Epona's: class=" + spec);
         }
-        BeanDeclaration declared = BeanDeclaration.of(endpoints);
-        ActivationCheck.checkDeclared(declared, own);
+        MdbDeclaration declared = MdbDeclaration.of(endpoints);
+        ActivationSpecValidator.checkDeclared(declared, own);
         own.validate();
         ActivationConfig config = new ActivationSpecConfig(own, this);
-        Activation bean = new Activation(runtime, beanResources, endpoints, config, declared);
+        EndpointActivation bean = new EndpointActivation(runtime, beanResources, endpoints, config, declared);
         bean.resolve();
-        beans.put(new Bean(endpoints, own), bean);
+        beans.put(new ActivationKey(endpoints, own), bean);
         bean.start();
     }
 
     /** Blocks until the bean's deliveries in progress have completed. */
     @Override
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
-        Activation bean = beans.remove(new Bean(endpoints, spec));
+        EndpointActivation bean = beans.remove(new ActivationKey(endpoints, spec));
         if (bean != null) {
             bean.stop();
         }
@@ -151,24 +151,24 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
     /** Returns one XA resource for each distinct broker and user. An unreachable broker is skipped in this pass. */
     @Override
     public XAResource[] getXAResources(ActivationSpec[] specs) throws ResourceException {
-        Set<Account> accounts = new LinkedHashSet<>();
+        Set<ConnectionParameters> accounts = new LinkedHashSet<>();
         for (ActivationSpec spec : specs) {
-            accounts.add(accountOf(spec).withClientId(null));
+            accounts.add(parametersOf(spec).withClientId(null));
         }
         List<XAResource> resources = new ArrayList<>();
-        for (Account account : accounts) {
+        for (ConnectionParameters account : accounts) {
             try {
                 resources.add(recovery.resource(account));
             } catch (JMSRuntimeException e) {
-                recoveryFaults.add("recovery of in-doubt transactions is postponed", e);
+                recoveryFaults.report("recovery of in-doubt transactions is postponed", e);
             }
         }
         return resources.toArray(XAResource[]::new);
     }
 
-    private Account accountOf(ActivationSpec spec) throws ResourceException {
+    private ConnectionParameters parametersOf(ActivationSpec spec) throws ResourceException {
         try {
-            return ((EponaActivationSpec) spec).accountWithin(this);
+            return ((EponaActivationSpec) spec).effectiveParameters(this);
         } catch (NamingException | ClassCastException e) {
             throw new ResourceException("activation spec names no broker: cause=" + e.getMessage(), e);
         }
@@ -176,7 +176,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof EponaResourceAdapter that && account().equals(that.account());
+        return other instanceof EponaResourceAdapter that && parameters().equals(that.parameters());
     }
 
     @Override

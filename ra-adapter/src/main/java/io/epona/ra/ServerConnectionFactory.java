@@ -1,10 +1,10 @@
 package io.epona.ra;
 
-import io.epona.ra.config.Account;
-import io.epona.ra.config.AccountSource;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.ConnectionParametersSource;
 import io.epona.ra.outbound.ConnectionHandle;
-import io.epona.ra.outbound.ConnectionSource;
-import io.epona.ra.outbound.Kind;
+import io.epona.ra.outbound.PooledConnectionSource;
+import io.epona.ra.outbound.SessionDomain;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
@@ -38,13 +38,13 @@ public final class ServerConnectionFactory
                 XATopicConnectionFactory,
                 Referenceable,
                 Serializable,
-                AccountSource {
+                ConnectionParametersSource {
     private static final long serialVersionUID = 1L;
 
     private final EponaManagedConnectionFactory factory;
     private final ConnectionManager connections;
     private final SignOn defaults;
-    private final transient ConnectionSource source;
+    private final transient PooledConnectionSource source;
     /** Set by the server, for its naming service. */
     private Reference reference;
 
@@ -57,7 +57,7 @@ public final class ServerConnectionFactory
         this.factory = factory;
         this.defaults = defaults;
         this.connections = connections;
-        this.source = new ConnectionSource(factory, connections, factory::transactions);
+        this.source = new PooledConnectionSource(factory, connections, factory::transactions);
     }
 
     private Object readResolve() {
@@ -73,16 +73,16 @@ public final class ServerConnectionFactory
 
     /** A factory for the same broker and user, whose connections are neither pooled nor enlisted. */
     ConnectionFactory unmanaged() {
-        return account().localFactory(factory.runtime());
+        return parameters().localFactory(factory.runtime());
     }
 
-    private ConnectionHandle connection(SignOn signOn, Kind kind) {
+    private ConnectionHandle connection(SignOn signOn, SessionDomain kind) {
         return new ConnectionHandle(source, signOn, kind, factory.clientIdOf(signOn));
     }
 
     @Override
-    public Account account() {
-        return defaults.applyTo(factory.account());
+    public ConnectionParameters parameters() {
+        return defaults.applyTo(factory.parameters());
     }
 
     /** Authenticates now, as the specification requires, although only a session needs a pooled connection. */
@@ -94,62 +94,62 @@ public final class ServerConnectionFactory
 
     @Override
     public Connection createConnection() {
-        return connection(defaults, Kind.ANY);
+        return connection(defaults, SessionDomain.ANY);
     }
 
     @Override
     public Connection createConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), Kind.ANY);
+        return connection(check(userName, password), SessionDomain.ANY);
     }
 
     @Override
     public QueueConnection createQueueConnection() {
-        return connection(defaults, Kind.QUEUES);
+        return connection(defaults, SessionDomain.QUEUES);
     }
 
     @Override
     public QueueConnection createQueueConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), Kind.QUEUES);
+        return connection(check(userName, password), SessionDomain.QUEUES);
     }
 
     @Override
     public TopicConnection createTopicConnection() {
-        return connection(defaults, Kind.TOPICS);
+        return connection(defaults, SessionDomain.TOPICS);
     }
 
     @Override
     public TopicConnection createTopicConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), Kind.TOPICS);
+        return connection(check(userName, password), SessionDomain.TOPICS);
     }
 
     @Override
     public XAConnection createXAConnection() {
-        return connection(defaults, Kind.ANY);
+        return connection(defaults, SessionDomain.ANY);
     }
 
     @Override
     public XAConnection createXAConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), Kind.ANY);
+        return connection(check(userName, password), SessionDomain.ANY);
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection() {
-        return connection(defaults, Kind.QUEUES);
+        return connection(defaults, SessionDomain.QUEUES);
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), Kind.QUEUES);
+        return connection(check(userName, password), SessionDomain.QUEUES);
     }
 
     @Override
     public XATopicConnection createXATopicConnection() {
-        return connection(defaults, Kind.TOPICS);
+        return connection(defaults, SessionDomain.TOPICS);
     }
 
     @Override
     public XATopicConnection createXATopicConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), Kind.TOPICS);
+        return connection(check(userName, password), SessionDomain.TOPICS);
     }
 
     @Override
@@ -159,7 +159,7 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(int sessionMode) {
-        return connection(defaults, Kind.ANY).asContext(sessionMode);
+        return connection(defaults, SessionDomain.ANY).asContext(sessionMode);
     }
 
     @Override
@@ -169,17 +169,17 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return connection(defaults.withUser(userName, password), Kind.ANY).asContext(sessionMode);
+        return connection(defaults.withUser(userName, password), SessionDomain.ANY).asContext(sessionMode);
     }
 
     @Override
     public XAJMSContext createXAContext() {
-        return connection(defaults, Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+        return connection(defaults, SessionDomain.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override
     public XAJMSContext createXAContext(String userName, String password) {
-        return connection(defaults.withUser(userName, password), Kind.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+        return connection(defaults.withUser(userName, password), SessionDomain.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override

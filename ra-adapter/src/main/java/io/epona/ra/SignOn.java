@@ -1,6 +1,6 @@
 package io.epona.ra;
 
-import io.epona.ra.config.Account;
+import io.epona.ra.config.ConnectionParameters;
 import jakarta.resource.spi.ConnectionRequestInfo;
 import java.io.Serializable;
 
@@ -12,8 +12,8 @@ record SignOn(String userName, String password, String clientId) implements Conn
         return new SignOn(newUserName, newPassword, clientId);
     }
 
-    Account applyTo(Account configured) {
-        Account account = new Account(null, userName, password).or(configured);
+    ConnectionParameters applyTo(ConnectionParameters configured) {
+        ConnectionParameters account = new ConnectionParameters(null, userName, password).withDefaults(configured);
         return clientId == null ? account : account.withClientId(clientId);
     }
 

@@ -26,7 +26,7 @@ class OrderDeskIT {
     }
 
     @Test
-    void shouldSendWhatIsCommittedAlone() {
+    void shouldSendOnlyCommittedMessages() {
         desk.orderAndRollBack("regretted");
 
         desk.order("first");

@@ -24,15 +24,15 @@ final class AnswerFigures {
         String sessions = arguments[2];
         int seconds = Integer.parseInt(arguments[3]);
         int perSecond = Integer.parseInt(arguments[4]);
-        Path figures = AnswerServer.RESOURCES.resolve("figures");
+        Path figures = RequestReplyServer.RESOURCES.resolve("figures");
         String descriptor = Files.readString(figures.resolve("ejb-jar.xml")).replace("SESSIONS", sessions);
         String instances = Files.readString(figures.resolve("instances.cli"));
-        try (AnswerServer server = new AnswerServer(Path.of(arguments[0]).toAbsolutePath(), provider)) {
+        try (RequestReplyServer server = new RequestReplyServer(Path.of(arguments[0]).toAbsolutePath(), provider)) {
             server.start(
                     ApplicationServerDemoSettings.wildFly(EponaCli.class),
                     descriptor,
                     provider.equals("epona") ? POOL + instances : instances);
-            Questions questions = server.questions();
+            RequestReplyLoad questions = server.questions();
             questions.measureRate(seconds);
             double rate = questions.measureRate(seconds);
             // Warm up again: idle threads run different code from saturated ones, and it is not compiled yet.

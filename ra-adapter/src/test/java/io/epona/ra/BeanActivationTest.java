@@ -55,17 +55,17 @@ class BeanActivationTest {
         public void close() {}
     };
     private final EponaActivationSpec spec = new EponaActivationSpec();
-    private final Bean bean = new Bean(null, 100, message -> received.add(message.getBody(String.class)));
+    private final FakeEndpointFactory bean = new FakeEndpointFactory(null, 100, message -> received.add(message.getBody(String.class)));
     private EponaBroker broker;
-    private Server server;
+    private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
         broker = EponaBroker.builder().inMemory().port(0).start();
-        server = Server.start(broker.uri());
+        server = FakeApplicationServer.start(broker.uri());
         spec.setResourceAdapter(server.adapter());
         spec.setMaxSession(1);
-        ServerNaming.install();
+        FakeServerJndi.install();
         logger.addHandler(log);
     }
 
@@ -74,7 +74,7 @@ class BeanActivationTest {
         logger.removeHandler(log);
         server.close();
         broker.close();
-        ServerNaming.uninstall();
+        FakeServerJndi.uninstall();
     }
 
     private void activate() throws Exception {
@@ -140,21 +140,21 @@ class BeanActivationTest {
     @ParameterizedTest
     @ValueSource(strings = {"java:app/jms/in", "java:module/jms/in", "java:comp/env/jms/in"})
     void shouldResolveTheApplicationsOwnNames(String name) throws Exception {
-        ServerNaming.bind(name, ORDERS);
-        ServerNaming.bind("java:comp/DefaultJMSConnectionFactory", server.pool());
+        FakeServerJndi.bind(name, ORDERS);
+        FakeServerJndi.bind("java:comp/DefaultJMSConnectionFactory", server.pool());
         spec.setDestinationLookup(name);
         spec.setConnectionFactoryLookup("java:comp/DefaultJMSConnectionFactory");
 
         activate();
 
         assertDelivers(ORDERS);
-        ServerNaming.uninstall();
+        FakeServerJndi.uninstall();
         assertEquals(1, server.adapter().getXAResources(new ActivationSpec[] {spec}).length);
     }
 
     @Test
     void shouldPreferTheDestinationThatIsBoundUnderTheName() throws Exception {
-        ServerNaming.bind("queue/in", ORDERS);
+        FakeServerJndi.bind("queue/in", ORDERS);
         spec.setDestination("queue/in");
 
         activate();
@@ -164,7 +164,7 @@ class BeanActivationTest {
 
     @Test
     void shouldIgnoreABindingIfJndiIsSwitchedOff() throws Exception {
-        ServerNaming.bind("queue/in", ORDERS);
+        FakeServerJndi.bind("queue/in", ORDERS);
         spec.setDestination("queue/in");
         spec.setUseJNDI(false);
 
@@ -179,7 +179,7 @@ class BeanActivationTest {
         activate();
         assertDelivers(new EponaQueue("queue/in"));
 
-        ServerNaming.bind("queue/in", ORDERS);
+        FakeServerJndi.bind("queue/in", ORDERS);
 
         assertDelivers(ORDERS);
     }
@@ -195,14 +195,14 @@ class BeanActivationTest {
         activate();
 
         assertNull(received.poll(300, TimeUnit.MILLISECONDS));
-        ServerNaming.bind("topic/news", NEWS);
+        FakeServerJndi.bind("topic/news", NEWS);
 
         assertEquals(NEWS.toString(), received.poll(TIMEOUT_S, TimeUnit.SECONDS));
     }
 
     @Test
     void shouldPreferTheLookupToTheDestination() throws Exception {
-        ServerNaming.bind("queue/in", ORDERS);
+        FakeServerJndi.bind("queue/in", ORDERS);
         spec.setDestinationLookup("queue/in");
         spec.setDestination("other");
 
@@ -254,9 +254,9 @@ class BeanActivationTest {
 
     @Test
     void shouldReadTheAnnotationAndWarnOfWhatItIgnores() throws Exception {
-        ServerNaming.bind("java:app/AppName", "shop");
-        ServerNaming.bind("java:module/ModuleName", "billing");
-        ServerNaming.bind("jms/in", ORDERS);
+        FakeServerJndi.bind("java:app/AppName", "shop");
+        FakeServerJndi.bind("java:module/ModuleName", "billing");
+        FakeServerJndi.bind("jms/in", ORDERS);
         bean.declare(Ported.class, "eponajakarta.jms.MessageListener");
 
         activate();
@@ -275,7 +275,7 @@ class BeanActivationTest {
         activate();
         awaitLogged("bean gets no messages");
 
-        ServerNaming.bind("java:app/jms/in", ORDERS);
+        FakeServerJndi.bind("java:app/jms/in", ORDERS);
 
         assertDelivers(ORDERS);
     }
@@ -284,11 +284,11 @@ class BeanActivationTest {
     void shouldRejectWhatWaitingCannotFix() {
         assertRejected("set destination or destinationLookup");
 
-        ServerNaming.bind("jms/text", "text");
+        FakeServerJndi.bind("jms/text", "text");
         spec.setDestinationLookup("jms/text");
         assertRejected("not a queue or topic of Epona");
 
-        ServerNaming.bind("jms/in", ORDERS);
+        FakeServerJndi.bind("jms/in", ORDERS);
         spec.setDestinationLookup("jms/in");
         spec.setSubscriptionDurability("Durable");
         spec.setSubscriptionName("desk");

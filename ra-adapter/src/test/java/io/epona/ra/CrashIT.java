@@ -61,7 +61,7 @@ class CrashIT {
         "epona.payara, " + GLASSFISH + ", prepare",
         "epona.payara, " + GLASSFISH + ", commit"
     })
-    void shouldFinishWhatIsInDoubtWhenTheServerEnds(String home, String configuration, String step) throws Exception {
+    void shouldRecoverInDoubtTransactionsAfterACrash(String home, String configuration, String step) throws Exception {
         Path branches = Files.createDirectory(directory.resolve("branches"));
         // Liberty prepares resources in reverse order of enlistment.
         boolean isFirst = step.equals("commit") || home.equals("epona.liberty");
@@ -88,7 +88,7 @@ class CrashIT {
     @ParameterizedTest
     @ValueSource(strings = {"prepare", "commit"})
     @EnabledIfSystemProperty(named = GlassFishIT.JAVA_21, matches = ".+")
-    void shouldDoSoInAServerThatNeedsJava21(String step) throws Exception {
-        GlassFishIT.onJava21(() -> shouldFinishWhatIsInDoubtWhenTheServerEnds("epona.glassfish8", GLASSFISH, step));
+    void shouldRecoverInAServerThatNeedsJava21(String step) throws Exception {
+        GlassFishIT.onJava21(() -> shouldRecoverInDoubtTransactionsAfterACrash("epona.glassfish8", GLASSFISH, step));
     }
 }

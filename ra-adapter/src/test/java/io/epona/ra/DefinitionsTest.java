@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
-import io.epona.ra.config.Account;
+import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.outbound.UnpooledConnections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -64,15 +64,15 @@ class DefinitionsTest {
         EponaManagedConnectionFactory factory = new EponaManagedConnectionFactory();
         factory.setUrl(configured.getUrl());
         factory.setClientId("desk");
-        ServerNaming.install();
+        FakeServerJndi.install();
         try {
-            ServerNaming.bind("java:comp/InAppClientContainer", true);
+            FakeServerJndi.bind("java:comp/InAppClientContainer", true);
 
             Object created = factory.createConnectionFactory(new UnpooledConnections());
 
             assertEquals(configured.getUrl() + "?clientId=desk", ((EponaConnectionFactory) created).getUrl());
         } finally {
-            ServerNaming.uninstall();
+            FakeServerJndi.uninstall();
         }
     }
 
@@ -80,6 +80,6 @@ class DefinitionsTest {
     void shouldCombineTheConfiguredUrlWithTheDefinedUser() {
         Object defined = Definitions.connectionFactory(configured, Map.of("user", "bob", "password", "b"));
 
-        assertEquals(new Account(configured.getUrl(), "bob", "b"), Account.of((EponaConnectionFactory) defined));
+        assertEquals(new ConnectionParameters(configured.getUrl(), "bob", "b"), ConnectionParameters.of((EponaConnectionFactory) defined));
     }
 }

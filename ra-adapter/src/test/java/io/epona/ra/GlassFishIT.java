@@ -30,13 +30,13 @@ class GlassFishIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"epona.glassfish7", "epona.payara"})
-    void shouldLoseAndDoubleNothingWhenTheServerIsKilled(String home) throws Exception {
+    void shouldProcessExactlyOnceWhenTheServerIsKilled(String home) throws Exception {
         WildFlyIT.run(home, COMMANDS);
     }
 
     @Test
     @EnabledIfSystemProperty(named = JAVA_21, matches = ".+")
-    void shouldLoseAndDoubleNothingInAServerThatNeedsJava21() throws Exception {
+    void shouldProcessExactlyOnceInAServerThatNeedsJava21() throws Exception {
         onJava21(() -> WildFlyIT.run("epona.glassfish8", COMMANDS));
     }
 }

@@ -47,13 +47,13 @@ class InboundTest {
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final EponaActivationSpec spec = new EponaActivationSpec();
     private EponaBroker broker;
-    private Server server;
+    private FakeApplicationServer server;
     private ServerConnectionFactory factory;
 
     @BeforeEach
     void start() throws Exception {
         broker = EponaBroker.builder().inMemory().port(Ports.next()).start();
-        server = Server.start(broker.uri());
+        server = FakeApplicationServer.start(broker.uri());
         factory = server.pool();
         spec.setDestination("in");
         spec.setMaxSessions(1);
@@ -104,15 +104,15 @@ class InboundTest {
         received.add(message.getBody(String.class));
     }
 
-    private Bean deploy(Bean bean) throws Exception {
+    private FakeEndpointFactory deploy(FakeEndpointFactory bean) throws Exception {
         spec.setResourceAdapter(server.adapter());
         server.adapter().endpointActivation(bean, spec);
         return bean;
     }
 
     @Test
-    void shouldAnswerOnceAlthoughTheBeanFailsAfterSending() throws Exception {
-        deploy(new Bean(server.transactions(), MANY, this::answer));
+    void shouldReplyOnceAlthoughTheBeanFailsAfterSending() throws Exception {
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::answer));
 
         send("in", "order");
 
@@ -124,8 +124,8 @@ class InboundTest {
     }
 
     @Test
-    void shouldAnswerInTheBranchInWhichTheMessageCame() throws Exception {
-        deploy(new Bean(server.transactions(), MANY, message -> {
+    void shouldReplyInTheXaBranchOfTheDelivery() throws Exception {
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, message -> {
             try (JMSContext context = factory.createContext()) {
                 context.createProducer().send(context.createQueue("out"), message.getBody(String.class));
             }
@@ -139,9 +139,9 @@ class InboundTest {
     }
 
     @Test
-    void shouldGiveTheTransactionManagerNothingToComplainAbout() throws Exception {
-        try (Complaints complaints = new Complaints()) {
-            deploy(new Bean(server.transactions(), MANY, this::answer));
+    void shouldCauseNoTransactionManagerWarnings() throws Exception {
+        try (TransactionManagerWarnings complaints = new TransactionManagerWarnings()) {
+            deploy(new FakeEndpointFactory(server.transactions(), MANY, this::answer));
 
             send("in", "order");
 
@@ -154,7 +154,7 @@ class InboundTest {
 
     @Test
     void shouldHaveTheConnectionFactorysNameInTheTransactionLog() throws Exception {
-        Bean bean = deploy(new Bean(server.transactions(), MANY, this::note));
+        FakeEndpointFactory bean = deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
         send("in", "order");
         assertEquals("order", nextReceived());
 
@@ -164,8 +164,8 @@ class InboundTest {
     }
 
     @Test
-    void shouldDeliverAgainWithoutATransactionWhatTheBeanFailedAt() throws Exception {
-        deploy(new Bean(null, MANY, this::answer));
+    void shouldRedeliverAfterAFailureWithoutATransaction() throws Exception {
+        deploy(new FakeEndpointFactory(null, MANY, this::answer));
 
         send("in", "order");
 
@@ -176,17 +176,17 @@ class InboundTest {
     }
 
     @Test
-    void shouldBeginInThePast() throws Exception {
+    void shouldConsumeHistoryFromAStartPosition() throws Exception {
         stop();
         broker = EponaBroker.builder().dataDirectory(directory).port(0).start();
-        server = Server.start(broker.uri());
+        server = FakeApplicationServer.start(broker.uri());
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));
         }
         publish("news", "old");
         spec.setDestination("news?from=-2h");
         spec.setDestinationType("jakarta.jms.Topic");
-        deploy(new Bean(server.transactions(), MANY, this::note));
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
 
         assertEquals("old", nextReceived());
         publish("news", "new");
@@ -195,7 +195,7 @@ class InboundTest {
 
     @Test
     void shouldNameThreadAndConnectionAfterTheBean() throws Exception {
-        deploy(new Bean(
+        deploy(new FakeEndpointFactory(
                 server.transactions(),
                 MANY,
                 message -> received.add(Thread.currentThread().getName())));
@@ -211,10 +211,10 @@ class InboundTest {
     }
 
     @Test
-    void shouldGiveUpAMessageAfterAsManyDeliveriesAsTheBeanSays() throws Exception {
+    void shouldDeadLetterAfterTheBeansMaxDeliveries() throws Exception {
         spec.setMaxDeliveries(2);
         spec.setDeadLetterQueue("failed");
-        deploy(new Bean(server.transactions(), MANY, message -> {
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, message -> {
             throw new IllegalStateException("wanted by the test");
         }));
 
@@ -224,10 +224,10 @@ class InboundTest {
     }
 
     @Test
-    void shouldWorkOnAsManyMessagesAtATimeAsThereAreInstances() throws Exception {
+    void shouldDeliverConcurrentlyToAllInstances() throws Exception {
         CountDownLatch together = new CountDownLatch(3);
         spec.setMaxSessions(10);
-        Bean bean = deploy(new Bean(server.transactions(), 3, message -> {
+        FakeEndpointFactory bean = deploy(new FakeEndpointFactory(server.transactions(), 3, message -> {
             together.countDown();
             try {
                 assertTrue(together.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
@@ -248,7 +248,7 @@ class InboundTest {
     @Test
     void shouldKeepTheOrderOfEachMessageGroupInParallelSessions() throws Exception {
         spec.setMaxSessions(5);
-        deploy(new Bean(server.transactions(), MANY, message -> {
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, message -> {
             int number = message.getIntProperty("number");
             if (number % 7 == 3 && !message.getJMSRedelivered()) {
                 throw new IllegalStateException("wanted by the test");
@@ -273,12 +273,12 @@ class InboundTest {
     }
 
     @Test
-    void shouldBeginWhenTheBrokerComesAndGoOnAfterItsRestart() throws Exception {
+    void shouldConnectToALateBrokerAndAfterItsRestart() throws Exception {
         String uri = broker.uri();
         int port = Integer.parseInt(uri.substring(uri.lastIndexOf(':') + 1));
         broker.close();
         spec.setUrl(uri + "?resumeTimeoutMs=1");
-        deploy(new Bean(server.transactions(), MANY, this::note));
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
 
         for (String text : new String[] {"1", "2"}) {
             broker = EponaBroker.builder().inMemory().port(port).start();
@@ -289,8 +289,8 @@ class InboundTest {
     }
 
     @Test
-    void shouldLeaveMessagesAndInstancesAloneOnceTheBeanIsGone() throws Exception {
-        Bean bean = deploy(new Bean(server.transactions(), MANY, this::note));
+    void shouldStopConsumingAndReleaseInstancesOnDeactivation() throws Exception {
+        FakeEndpointFactory bean = deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
         send("in", "1");
         assertEquals("1", nextReceived());
 
@@ -303,18 +303,18 @@ class InboundTest {
     }
 
     @Test
-    void shouldKeepADurableSubscriptionForABeanThatComesBack() throws Exception {
+    void shouldKeepADurableSubscriptionAcrossRedeployment() throws Exception {
         spec.setDestination("news");
         spec.setDestinationType("jakarta.jms.Topic");
         spec.setSubscriptionDurability("Durable");
         spec.setSubscriptionName("desk");
         spec.setClientId("paper");
-        Bean bean = deploy(new Bean(server.transactions(), MANY, this::note));
+        FakeEndpointFactory bean = deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
         awaitSubscription("news");
         server.adapter().endpointDeactivation(bean, spec);
         publish("news", "1");
 
-        deploy(new Bean(server.transactions(), MANY, this::note));
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
 
         assertEquals("1", nextReceived());
     }
@@ -338,7 +338,7 @@ class InboundTest {
         spec.setSharedSubscription(true);
         spec.setSubscriptionName("desk");
         spec.setMaxSessions(3);
-        deploy(new Bean(server.transactions(), MANY, this::note));
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
         awaitSubscription("news");
 
         publish("news", "1");
@@ -351,7 +351,7 @@ class InboundTest {
     }
 
     @Test
-    void shouldShowTheServerWhatWasInDoubtWhenItWasKilled() throws Exception {
+    void shouldExposeInDoubtBranchesForRecovery() throws Exception {
         AtomicReference<Xid> known = new AtomicReference<>();
         try (XAJMSContext context = new EponaXAConnectionFactory(broker.uri()).createXAContext()) {
             XAResource resource = context.getXAResource();

@@ -39,12 +39,12 @@ class OutboundTest {
     private static final int TIMEOUT_MS = 20_000;
 
     private EponaBroker broker;
-    private Server server;
+    private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
         broker = EponaBroker.builder().inMemory().port(Ports.next()).start();
-        server = Server.start(broker.uri());
+        server = FakeApplicationServer.start(broker.uri());
     }
 
     @AfterEach
@@ -98,7 +98,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldTakeBackWhatWasReceivedAndSentWhenTheTransactionRollsBack() throws Exception {
+    void shouldUndoReceivesAndSendsOnRollback() throws Exception {
         ServerConnectionFactory factory = server.pool();
         send(factory, "in", "order");
         server.transactions().begin();
@@ -132,7 +132,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldRefuseWhatAServerDoesItself() throws Exception {
+    void shouldRejectMethodsThatAreForbiddenInAServer() throws Exception {
         try (Connection connection = server.pool().createConnection();
                 Session session = connection.createSession()) {
             MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
@@ -148,7 +148,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldRecoverNothingOutsideATransactionAndRefuseToWithin() throws Exception {
+    void shouldIgnoreRecoverOutsideATransactionAndRejectItInside() throws Exception {
         ServerConnectionFactory factory = server.pool();
         send(factory, "in", "1");
         send(factory, "in", "2");
@@ -172,7 +172,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldTellTheModeThatWasAskedForAndRefuseOneThatDoesNotExist() throws Exception {
+    void shouldReportTheRequestedModeAndRejectAnInvalidOne() throws Exception {
         ServerConnectionFactory factory = server.pool();
 
         assertThrows(JMSRuntimeException.class, () -> factory.createContext(-1));
@@ -188,7 +188,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldRefuseTheSameInTheSimplifiedApi() throws Exception {
+    void shouldRejectForbiddenMethodsOfTheSimplifiedApi() throws Exception {
         try (JMSContext context = server.pool().createContext()) {
             JMSProducer producer = context.createProducer();
 
@@ -245,7 +245,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldCloseWhatTheServerHasForgottenAndOpenNothingMore() throws Exception {
+    void shouldCloseLeakedConnectionsAndRejectNewOnesAfterStop() throws Exception {
         EponaManagedConnectionFactory managed = server.newFactory();
         ManagedConnection forgotten = managed.createManagedConnection(null, null);
 
@@ -273,7 +273,7 @@ class OutboundTest {
     }
 
     @Test
-    void shouldSendToAndBeAnsweredAtAdministeredDestinations() throws Exception {
+    void shouldUseAdministeredObjectsAsDestinationAndReplyTo() throws Exception {
         AdministeredQueue orders = new AdministeredQueue();
         orders.setName("orders");
         AdministeredTopic answers = new AdministeredTopic();

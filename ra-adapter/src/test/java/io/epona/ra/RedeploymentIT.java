@@ -49,9 +49,9 @@ class RedeploymentIT {
     private int port;
 
     /** The resources that server and broker hold. */
-    private record Use(int threads, int classes, int sockets) {
+    private record ResourceUsage(int threads, int classes, int sockets) {
         /** Allows for growing pools and the server's own classes; one leaked adapter would exceed the margin. */
-        boolean isAsMuchAs(Use first) {
+        boolean isWithinMarginOf(ResourceUsage first) {
             return threads <= first.threads + 10 && classes <= first.classes + 500 && sockets <= first.sockets;
         }
     }
@@ -74,12 +74,12 @@ class RedeploymentIT {
         return text;
     }
 
-    private Use count() throws Exception {
+    private ResourceUsage count() throws Exception {
         List<Integer> results = RESULT.matcher(administer(COUNT))
                 .results()
                 .map(result -> Integer.valueOf(result.group(1)))
                 .toList();
-        return new Use(results.get(0), results.get(1), sockets());
+        return new ResourceUsage(results.get(0), results.get(1), sockets());
     }
 
     private static int sockets() throws IOException {
@@ -107,7 +107,7 @@ class RedeploymentIT {
     }
 
     @Test
-    void shouldHaveAsMuchAfterFiftyDeploymentsAsAfterTheFirst() throws Exception {
+    void shouldLeakNothingInFiftyRedeployments() throws Exception {
         ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
         port = FreePortFinder.find();
         StringWriter output = new StringWriter();
@@ -119,18 +119,18 @@ class RedeploymentIT {
             shop.send();
             shop.receive(ORDERS);
             administer(List.of(NO_SCANS, ROUND));
-            Use first = count();
+            ResourceUsage first = count();
 
             administer(Collections.nCopies(ROUNDS - 1, ROUND));
 
             long startNs = System.nanoTime();
-            Use last = count();
-            while (!last.isAsMuchAs(first) && System.nanoTime() - startNs < TIMEOUT_NS) {
+            ResourceUsage last = count();
+            while (!last.isWithinMarginOf(first) && System.nanoTime() - startNs < TIMEOUT_NS) {
                 last = count();
             }
             String found = "first=" + first + " last=" + last;
             System.out.println(found);
-            assertTrue(last.isAsMuchAs(first), found);
+            assertTrue(last.isWithinMarginOf(first), found);
             shop.finish();
             assertTrue(shop.report(new PrintWriter(output)), output::toString);
         }

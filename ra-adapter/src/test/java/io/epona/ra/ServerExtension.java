@@ -6,6 +6,6 @@ import org.jboss.arquillian.core.spi.LoadableExtension;
 public final class ServerExtension implements LoadableExtension {
     @Override
     public void register(ExtensionBuilder builder) {
-        builder.observer(ServerObserver.class);
+        builder.observer(ArquillianServerLifecycle.class);
     }
 }

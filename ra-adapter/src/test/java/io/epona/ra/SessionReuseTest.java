@@ -42,7 +42,7 @@ class SessionReuseTest {
     private static final int TIMEOUT_MS = 20_000;
 
     private EponaBroker broker;
-    private Server server;
+    private FakeApplicationServer server;
     private TransactionManager transactions;
     private ServerConnectionFactory factory;
     private JMSContext outside;
@@ -51,7 +51,7 @@ class SessionReuseTest {
     @BeforeEach
     void start() throws Exception {
         broker = EponaBroker.builder().inMemory().port(0).start();
-        server = Server.start(broker.uri());
+        server = FakeApplicationServer.start(broker.uri());
         transactions = server.transactions();
         factory = server.pool();
         outside = new EponaConnectionFactory(broker.uri()).createContext();

@@ -29,7 +29,7 @@ class SignOnTest {
     Path directory;
 
     private EponaBroker broker;
-    private Server server;
+    private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
@@ -39,7 +39,7 @@ class SignOnTest {
             UsersFile.add(users, new User(name, verifier, Set.of()));
         }
         broker = EponaBroker.builder().inMemory().port(0).users(users).start();
-        server = Server.start(broker.uri());
+        server = FakeApplicationServer.start(broker.uri());
     }
 
     @AfterEach
@@ -49,7 +49,7 @@ class SignOnTest {
     }
 
     @Test
-    void shouldSignOnAsTheAdministratorSays() throws Exception {
+    void shouldSignOnWithTheAdaptersCredentials() throws Exception {
         server.adapter().setUserName("alice");
         server.adapter().setPassword("alice's");
 
@@ -60,7 +60,7 @@ class SignOnTest {
     }
 
     @Test
-    void shouldSignOnAsTheApplicationSays() throws Exception {
+    void shouldSignOnWithTheApplicationsCredentials() throws Exception {
         ServerConnectionFactory factory = server.pool();
 
         factory.createConnection("alice", "alice's").close();
@@ -71,7 +71,7 @@ class SignOnTest {
     }
 
     @Test
-    void shouldSignOnAsTheServerSays() throws Exception {
+    void shouldSignOnWithTheContainersCredentials() throws Exception {
         EponaManagedConnectionFactory factory = server.newFactory();
 
         ManagedConnection connection = factory.createManagedConnection(subject("bob", "bob's"), null);
@@ -83,7 +83,7 @@ class SignOnTest {
     }
 
     @Test
-    void shouldRecoverFromABrokerWithoutUsersWhateverUserTheServerHasForThat() throws Exception {
+    void shouldRecoverWithAnyCredentialsIfTheBrokerHasNoUsers() throws Exception {
         try (EponaBroker open = EponaBroker.builder().inMemory().port(0).start()) {
             EponaManagedConnectionFactory factory = server.newFactory();
             factory.setUrl(open.uri());

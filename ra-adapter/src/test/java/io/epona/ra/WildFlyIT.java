@@ -15,7 +15,7 @@ class WildFlyIT {
     private static final int ORDERS = 1_000;
 
     @Test
-    void shouldLoseAndDoubleNothingWhenTheServerIsKilled() throws Exception {
+    void shouldProcessExactlyOnceWhenTheServerIsKilled() throws Exception {
         run("epona.wildfly", "wildfly.cli");
     }
 

@@ -35,7 +35,7 @@ class WildFlyInstallerIT {
         "--uri, epona://127.0.0.1:1, unknown option",
         "--appclient, missing, not a WildFly"
     })
-    void shouldSayWhatIsWrongInOneLine(String option, String value, String reason) throws Exception {
+    void shouldReportEachErrorInOneLine(String option, String value, String reason) throws Exception {
         WildFlyInstaller installer = new WildFlyInstaller(directory);
 
         String output = assertThrows(IOException.class, () -> installer.run(directory, HOME, option, value))

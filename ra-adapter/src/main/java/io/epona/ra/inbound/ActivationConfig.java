@@ -1,6 +1,6 @@
 package io.epona.ra.inbound;
 
-import io.epona.ra.config.Account;
+import io.epona.ra.config.ConnectionParameters;
 import jakarta.resource.spi.InvalidPropertyException;
 import javax.naming.NamingException;
 
@@ -53,5 +53,5 @@ public interface ActivationConfig {
     void lookUpFactory() throws NamingException, InvalidPropertyException;
 
     /** The effective URI and credentials: the bean's, else its connection factory's, else the adapter's. */
-    Account connectionParameters() throws NamingException, InvalidPropertyException;
+    ConnectionParameters connectionParameters() throws NamingException, InvalidPropertyException;
 }

@@ -26,9 +26,9 @@ import jakarta.resource.spi.ConnectionRequestInfo;
  * connection, so an application can cache this handle in a field. Thread-safe.
  */
 public final class ConnectionHandle implements XAQueueConnection, XATopicConnection {
-    private final ConnectionSource source;
+    private final PooledConnectionSource source;
     private final ConnectionRequestInfo request;
-    private final Kind kind;
+    private final SessionDomain kind;
     private final String clientId;
     private SessionHandle session;
     /** Pins the physical connection that owns the temporary destinations; null if there are none. */
@@ -38,7 +38,7 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
     private boolean isClosed;
 
     /** @param clientId the connection factory's client id, or null */
-    public ConnectionHandle(ConnectionSource source, ConnectionRequestInfo request, Kind kind, String clientId) {
+    public ConnectionHandle(PooledConnectionSource source, ConnectionRequestInfo request, SessionDomain kind, String clientId) {
         this.source = source;
         this.request = request;
         this.kind = kind;
@@ -60,7 +60,7 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
         }
     }
 
-    private synchronized SessionHandle open(Kind sessionKind, int mode) throws JMSException {
+    private synchronized SessionHandle open(SessionDomain sessionKind, int mode) throws JMSException {
         checkOpen();
         source.checkMode(mode);
         if (session != null) {
@@ -79,7 +79,7 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
         return opened;
     }
 
-    SessionBinding newBinding(Checked.Action closeSession) {
+    SessionBinding newBinding(JmsExceptionTranslator.Action closeSession) {
         return new SessionBinding(source, request, closeSession);
     }
 
@@ -108,12 +108,12 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
 
     @Override
     public XAQueueSession createXAQueueSession() throws JMSException {
-        return open(Kind.QUEUES, Session.AUTO_ACKNOWLEDGE);
+        return open(SessionDomain.QUEUES, Session.AUTO_ACKNOWLEDGE);
     }
 
     @Override
     public XATopicSession createXATopicSession() throws JMSException {
-        return open(Kind.TOPICS, Session.AUTO_ACKNOWLEDGE);
+        return open(SessionDomain.TOPICS, Session.AUTO_ACKNOWLEDGE);
     }
 
     @Override
@@ -133,12 +133,12 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
 
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
-        return open(Kind.QUEUES, isTransacted ? Session.SESSION_TRANSACTED : mode);
+        return open(SessionDomain.QUEUES, isTransacted ? Session.SESSION_TRANSACTED : mode);
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
-        return open(Kind.TOPICS, isTransacted ? Session.SESSION_TRANSACTED : mode);
+        return open(SessionDomain.TOPICS, isTransacted ? Session.SESSION_TRANSACTED : mode);
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
 
     @Override
     public void stop() throws JMSException {
-        throw Checked.refused("Connection.stop");
+        throw JmsExceptionTranslator.forbidden("Connection.stop");
     }
 
     @Override
@@ -176,18 +176,18 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
 
     @Override
     public void setClientID(String clientId) throws JMSException {
-        throw Checked.refused("Connection.setClientID");
+        throw JmsExceptionTranslator.forbidden("Connection.setClientID");
     }
 
     @Override
     public synchronized ConnectionMetaData getMetaData() throws JMSException {
         checkOpen();
         if (session != null) {
-            return Checked.get(() -> session.context().getMetaData());
+            return JmsExceptionTranslator.get(() -> session.context().getMetaData());
         }
         SessionHandle asked = open(kind, Session.AUTO_ACKNOWLEDGE);
         try {
-            return Checked.get(() -> asked.context().getMetaData());
+            return JmsExceptionTranslator.get(() -> asked.context().getMetaData());
         } finally {
             asked.close();
         }
@@ -201,42 +201,42 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
 
     @Override
     public void setExceptionListener(ExceptionListener listener) throws JMSException {
-        throw Checked.refused("Connection.setExceptionListener");
+        throw JmsExceptionTranslator.forbidden("Connection.setExceptionListener");
     }
 
     @Override
     public ConnectionConsumer createConnectionConsumer(
             Destination destination, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        throw Checked.refused("createConnectionConsumer");
+        throw JmsExceptionTranslator.forbidden("createConnectionConsumer");
     }
 
     @Override
     public ConnectionConsumer createConnectionConsumer(
             Queue queue, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        throw Checked.refused("createConnectionConsumer");
+        throw JmsExceptionTranslator.forbidden("createConnectionConsumer");
     }
 
     @Override
     public ConnectionConsumer createConnectionConsumer(
             Topic topic, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        throw Checked.refused("createConnectionConsumer");
+        throw JmsExceptionTranslator.forbidden("createConnectionConsumer");
     }
 
     @Override
     public ConnectionConsumer createSharedConnectionConsumer(
             Topic topic, String name, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        throw Checked.refused("createSharedConnectionConsumer");
+        throw JmsExceptionTranslator.forbidden("createSharedConnectionConsumer");
     }
 
     @Override
     public ConnectionConsumer createDurableConnectionConsumer(
             Topic topic, String name, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        throw Checked.refused("createDurableConnectionConsumer");
+        throw JmsExceptionTranslator.forbidden("createDurableConnectionConsumer");
     }
 
     @Override
     public ConnectionConsumer createSharedDurableConnectionConsumer(
             Topic topic, String name, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
-        throw Checked.refused("createSharedDurableConnectionConsumer");
+        throw JmsExceptionTranslator.forbidden("createSharedDurableConnectionConsumer");
     }
 }

@@ -41,32 +41,32 @@ final class ConsumerHandle implements QueueReceiver, TopicSubscriber {
 
     @Override
     public Message receive() throws JMSException {
-        return Checked.get(() -> enlisted().receive());
+        return JmsExceptionTranslator.get(() -> enlisted().receive());
     }
 
     @Override
     public Message receive(long timeoutMs) throws JMSException {
-        return Checked.get(() -> enlisted().receive(timeoutMs));
+        return JmsExceptionTranslator.get(() -> enlisted().receive(timeoutMs));
     }
 
     @Override
     public Message receiveNoWait() throws JMSException {
-        return Checked.get(() -> enlisted().receiveNoWait());
+        return JmsExceptionTranslator.get(() -> enlisted().receiveNoWait());
     }
 
     @Override
     public String getMessageSelector() throws JMSException {
-        return Checked.get(() -> consumer().getMessageSelector());
+        return JmsExceptionTranslator.get(() -> consumer().getMessageSelector());
     }
 
     @Override
     public MessageListener getMessageListener() throws JMSException {
-        throw Checked.refused("MessageConsumer.getMessageListener");
+        throw JmsExceptionTranslator.forbidden("MessageConsumer.getMessageListener");
     }
 
     @Override
     public void setMessageListener(MessageListener listener) throws JMSException {
-        throw Checked.refused("MessageConsumer.setMessageListener");
+        throw JmsExceptionTranslator.forbidden("MessageConsumer.setMessageListener");
     }
 
     @Override
@@ -92,7 +92,7 @@ final class ConsumerHandle implements QueueReceiver, TopicSubscriber {
         if (!isClosed) {
             isClosed = true;
             session.closed(this);
-            Checked.run(consumer::close);
+            JmsExceptionTranslator.run(consumer::close);
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
  * the client and reject the methods that the specification forbids in a server. Single-threaded, like a context.
  */
 final class ContextHandle {
-    private static final Set<String> REFUSED = Set.of(
+    private static final Set<String> FORBIDDEN = Set.of(
             "createContext",
             "setClientID",
             "setExceptionListener",
@@ -47,8 +47,8 @@ final class ContextHandle {
         ClassLoader loader = ContextHandle.class.getClassLoader();
         return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, (proxy, method, arguments) -> {
             String name = method.getName();
-            if (REFUSED.contains(name)) {
-                throw Checked.refusedUnchecked(method.getDeclaringClass().getSimpleName() + "." + name);
+            if (FORBIDDEN.contains(name)) {
+                throw JmsExceptionTranslator.forbiddenUnchecked(method.getDeclaringClass().getSimpleName() + "." + name);
             }
             try {
                 return switch (name) {
@@ -77,7 +77,7 @@ final class ContextHandle {
         }
     }
 
-    private static Object run(Checked.Action action) throws JMSException {
+    private static Object run(JmsExceptionTranslator.Action action) throws JMSException {
         action.run();
         return null;
     }

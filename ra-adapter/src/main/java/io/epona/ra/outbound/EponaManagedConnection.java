@@ -32,7 +32,7 @@ public final class EponaManagedConnection implements ManagedConnection {
     private final List<ConnectionEventListener> listeners = new CopyOnWriteArrayList<>();
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isFailed = new AtomicBoolean();
-    private final Enlistment enlistment;
+    private final ManagedConnectionXaResource enlistment;
     private final LocalTransaction local;
 
     /**
@@ -45,8 +45,8 @@ public final class EponaManagedConnection implements ManagedConnection {
             Object account, ManagedConnectionMetaData metaData, Supplier<PoolableXAContext> connector) {
         this.account = account;
         this.metaData = metaData;
-        this.enlistment = new Enlistment(() -> new PhysicalConnection(connector.get(), this::fail));
-        this.local = new OnePhase(enlistment);
+        this.enlistment = new ManagedConnectionXaResource(() -> new PhysicalConnection(connector.get(), this::fail));
+        this.local = new OnePhaseLocalTransaction(enlistment);
     }
 
     /** The server is notified only if the connection is in use; an idle one is no longer matched. */
@@ -67,7 +67,7 @@ public final class EponaManagedConnection implements ManagedConnection {
         return isFailed.get() || enlistment.own().hasFailed();
     }
 
-    Enlistment enlistment() {
+    ManagedConnectionXaResource enlistment() {
         return enlistment;
     }
 

@@ -8,7 +8,7 @@ import jakarta.jms.JMSException;
  */
 public final class Lease implements AutoCloseable {
     private volatile EponaManagedConnection connection;
-    private volatile Checked.Action closeSession = this::release;
+    private volatile JmsExceptionTranslator.Action closeSession = this::release;
 
     Lease(EponaManagedConnection connection) {
         this.connection = connection;
@@ -24,7 +24,7 @@ public final class Lease implements AutoCloseable {
         connection = other;
     }
 
-    void onClose(Checked.Action newCloseSession) {
+    void onClose(JmsExceptionTranslator.Action newCloseSession) {
         closeSession = newCloseSession;
     }
 

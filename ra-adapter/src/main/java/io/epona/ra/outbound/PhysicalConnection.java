@@ -32,7 +32,7 @@ final class PhysicalConnection {
     private final PoolableXAContext context;
     private final XAResource resource;
     private final Set<Pin> pins = new HashSet<>();
-    private final Map<EponaDestination, Checked.Action> temporaries = new HashMap<>();
+    private final Map<EponaDestination, JmsExceptionTranslator.Action> temporaries = new HashMap<>();
     private State state = State.CHECKED_OUT;
 
     private volatile Consumer<JMSException> onFailure;
@@ -116,7 +116,7 @@ final class PhysicalConnection {
     }
 
     /** Registers a temporary destination for deletion before the next user gets the connection. */
-    synchronized void addTemporary(Destination destination, Checked.Action delete) {
+    synchronized void addTemporary(Destination destination, JmsExceptionTranslator.Action delete) {
         temporaries.keySet().removeIf(EponaDestination::isDeleted);
         temporaries.put((EponaDestination) destination, delete);
     }
@@ -174,7 +174,7 @@ final class PhysicalConnection {
             return;
         }
         try {
-            for (Map.Entry<EponaDestination, Checked.Action> temporary : temporaries.entrySet()) {
+            for (Map.Entry<EponaDestination, JmsExceptionTranslator.Action> temporary : temporaries.entrySet()) {
                 if (!temporary.getKey().isDeleted()) {
                     temporary.getValue().run();
                 }

@@ -35,7 +35,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
         return producer.enlisted();
     }
 
-    private void refuseDestination(boolean isGiven) {
+    private void checkDestinationArgument(boolean isGiven) {
         if (isGiven == (destination != null)) {
             throw new UnsupportedOperationException(
                     isGiven ? "producer has a destination of its own" : "producer has no destination");
@@ -44,33 +44,33 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void send(Message message) throws JMSException {
-        refuseDestination(false);
-        Checked.run(() -> enlisted().send(destination, message));
+        checkDestinationArgument(false);
+        JmsExceptionTranslator.run(() -> enlisted().send(destination, message));
     }
 
     @Override
     public void send(Destination to, Message message) throws JMSException {
-        refuseDestination(true);
-        Checked.run(() -> enlisted().send(to, message));
+        checkDestinationArgument(true);
+        JmsExceptionTranslator.run(() -> enlisted().send(to, message));
     }
 
     @Override
     public void send(Message message, int deliveryMode, int priority, long timeToLiveMs) throws JMSException {
-        refuseDestination(false);
+        checkDestinationArgument(false);
         sendOnce(destination, message, deliveryMode, priority, timeToLiveMs);
     }
 
     @Override
     public void send(Destination to, Message message, int deliveryMode, int priority, long timeToLiveMs)
             throws JMSException {
-        refuseDestination(true);
+        checkDestinationArgument(true);
         sendOnce(to, message, deliveryMode, priority, timeToLiveMs);
     }
 
     /** Sends with settings that apply to this message only. */
     private void sendOnce(Destination to, Message message, int deliveryMode, int priority, long timeToLiveMs)
             throws JMSException {
-        Checked.run(() -> {
+        JmsExceptionTranslator.run(() -> {
             JMSProducer used = enlisted();
             int formerMode = used.getDeliveryMode();
             int formerPriority = used.getPriority();
@@ -86,7 +86,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void send(Message message, CompletionListener listener) throws JMSException {
-        throw Checked.refused("MessageProducer.send with a CompletionListener");
+        throw JmsExceptionTranslator.forbidden("MessageProducer.send with a CompletionListener");
     }
 
     @Override
@@ -156,7 +156,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDisableMessageID(boolean isDisabled) throws JMSException {
-        Checked.run(() -> producer().setDisableMessageID(isDisabled));
+        JmsExceptionTranslator.run(() -> producer().setDisableMessageID(isDisabled));
     }
 
     @Override
@@ -166,7 +166,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDisableMessageTimestamp(boolean isDisabled) throws JMSException {
-        Checked.run(() -> producer().setDisableMessageTimestamp(isDisabled));
+        JmsExceptionTranslator.run(() -> producer().setDisableMessageTimestamp(isDisabled));
     }
 
     @Override
@@ -176,7 +176,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDeliveryMode(int deliveryMode) throws JMSException {
-        Checked.run(() -> producer().setDeliveryMode(deliveryMode));
+        JmsExceptionTranslator.run(() -> producer().setDeliveryMode(deliveryMode));
     }
 
     @Override
@@ -186,7 +186,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setPriority(int priority) throws JMSException {
-        Checked.run(() -> producer().setPriority(priority));
+        JmsExceptionTranslator.run(() -> producer().setPriority(priority));
     }
 
     @Override
@@ -196,7 +196,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setTimeToLive(long timeToLiveMs) throws JMSException {
-        Checked.run(() -> producer().setTimeToLive(timeToLiveMs));
+        JmsExceptionTranslator.run(() -> producer().setTimeToLive(timeToLiveMs));
     }
 
     @Override
@@ -206,7 +206,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDeliveryDelay(long deliveryDelayMs) throws JMSException {
-        Checked.run(() -> producer().setDeliveryDelay(deliveryDelayMs));
+        JmsExceptionTranslator.run(() -> producer().setDeliveryDelay(deliveryDelayMs));
     }
 
     @Override

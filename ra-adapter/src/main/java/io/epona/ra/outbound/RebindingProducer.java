@@ -17,7 +17,7 @@ final class RebindingProducer {
     RebindingProducer(SessionHandle session) throws JMSException {
         this.session = session;
         this.context = session.context();
-        this.producer = Checked.get(context::createProducer);
+        this.producer = JmsExceptionTranslator.get(context::createProducer);
     }
 
     /** For getters and setters. */
@@ -30,7 +30,7 @@ final class RebindingProducer {
     JMSProducer enlisted() throws JMSException {
         JMSContext current = session.context();
         if (current != context) {
-            producer = Checked.get(() -> copy(producer, current.createProducer()));
+            producer = JmsExceptionTranslator.get(() -> copy(producer, current.createProducer()));
             context = current;
         }
         return producer;

@@ -18,9 +18,9 @@ import javax.transaction.xa.XAResource;
  * new connection, unless it has pinned one: that one joins the new lease's branch. Thread-safe.
  */
 final class SessionBinding {
-    private final ConnectionSource source;
+    private final PooledConnectionSource source;
     private final ConnectionRequestInfo request;
-    private final Checked.Action closeSession;
+    private final JmsExceptionTranslator.Action closeSession;
     private Lease lease;
     private EponaManagedConnection connection;
     private PhysicalConnection physical;
@@ -32,7 +32,7 @@ final class SessionBinding {
     private boolean isStarted;
     private volatile boolean isClosed;
 
-    SessionBinding(ConnectionSource source, ConnectionRequestInfo request, Checked.Action closeSession) {
+    SessionBinding(PooledConnectionSource source, ConnectionRequestInfo request, JmsExceptionTranslator.Action closeSession) {
         this.source = source;
         this.request = request;
         this.closeSession = closeSession;
@@ -102,11 +102,11 @@ final class SessionBinding {
             if (connection == null) {
                 throw JmsErrors.of(ErrorCode.CLOSED, "the server closed the pooled connection during allocation");
             }
-            Enlistment enlistment = connection.enlistment();
+            ManagedConnectionXaResource enlistment = connection.enlistment();
             physical = pin == null ? enlistment.own() : pin.connection();
             enlistment.join(physical);
             if (key == null) {
-                Checked.run(physical.context()::forgetEndedBranch);
+                JmsExceptionTranslator.run(physical.context()::forgetEndedBranch);
             }
         } catch (JMSException e) {
             lease.release();
@@ -159,7 +159,7 @@ final class SessionBinding {
 
     private void startIfWanted() throws JMSException {
         if (isStarted && pin != null) {
-            Checked.run(pin.connection().context()::start);
+            JmsExceptionTranslator.run(pin.connection().context()::start);
         }
     }
 

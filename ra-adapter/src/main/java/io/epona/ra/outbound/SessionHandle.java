@@ -39,14 +39,14 @@ import javax.transaction.xa.XAResource;
  * <p>Single-threaded, like any session.
  */
 final class SessionHandle implements XAQueueSession, XATopicSession, QueueSession, TopicSession {
-    private final Leftovers consumers = new Leftovers();
+    private final OpenConsumers consumers = new OpenConsumers();
     private final ConnectionHandle connection;
     private final SessionBinding binding;
-    private final Kind kind;
+    private final SessionDomain kind;
     /** The acknowledge mode that is reported outside a transaction. */
     private final int mode;
 
-    SessionHandle(ConnectionHandle connection, Kind kind, int mode) {
+    SessionHandle(ConnectionHandle connection, SessionDomain kind, int mode) {
         this.connection = connection;
         this.binding = connection.newBinding(this::close);
         this.kind = kind;
@@ -120,8 +120,8 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
         }
     }
 
-    private <T> T get(Checked.Call<T> call) throws JMSException {
-        return Checked.get(call);
+    private <T> T get(JmsExceptionTranslator.Call<T> call) throws JMSException {
+        return JmsExceptionTranslator.get(call);
     }
 
     @Override
@@ -178,14 +178,14 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
     @Override
     public void commit() throws JMSException {
         requireTransaction("commit");
-        Checked.run(() -> context().commit());
+        JmsExceptionTranslator.run(() -> context().commit());
     }
 
     /** @throws JMSException always: the server ends transactions */
     @Override
     public void rollback() throws JMSException {
         requireTransaction("rollback");
-        Checked.run(() -> context().rollback());
+        JmsExceptionTranslator.run(() -> context().rollback());
     }
 
     private void requireTransaction(String method) throws JMSException {
@@ -204,17 +204,17 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
 
     @Override
     public MessageListener getMessageListener() throws JMSException {
-        throw Checked.refused("Session.getMessageListener");
+        throw JmsExceptionTranslator.forbidden("Session.getMessageListener");
     }
 
     @Override
     public void setMessageListener(MessageListener listener) throws JMSException {
-        throw Checked.refused("Session.setMessageListener");
+        throw JmsExceptionTranslator.forbidden("Session.setMessageListener");
     }
 
     @Override
     public void run() {
-        throw Checked.refusedUnchecked("Session.run");
+        throw JmsExceptionTranslator.forbiddenUnchecked("Session.run");
     }
 
     private ProducerHandle producer(Destination destination) throws JMSException {
@@ -236,9 +236,9 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
         return producer(topic);
     }
 
-    private ConsumerHandle consumer(Destination destination, boolean isNoLocal, Checked.Call<JMSConsumer> open)
+    private ConsumerHandle consumer(Destination destination, boolean isNoLocal, JmsExceptionTranslator.Call<JMSConsumer> open)
             throws JMSException {
-        ConsumerHandle consumer = new ConsumerHandle(this, Checked.get(open), destination, isNoLocal);
+        ConsumerHandle consumer = new ConsumerHandle(this, JmsExceptionTranslator.get(open), destination, isNoLocal);
         opened(consumer);
         return consumer;
     }
@@ -286,7 +286,7 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
 
     @Override
     public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
-        kind.refuse(Kind.QUEUES, "createSharedConsumer");
+        kind.rejectIf(SessionDomain.QUEUES, "createSharedConsumer");
         return consumer(topic, false, () -> pinnedContext().createSharedConsumer(topic, name, selector));
     }
 
@@ -298,7 +298,7 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
     @Override
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
-        kind.refuse(Kind.QUEUES, "createDurableSubscriber");
+        kind.rejectIf(SessionDomain.QUEUES, "createDurableSubscriber");
         return consumer(
                 topic, isNoLocal, () -> pinnedContext().createDurableConsumer(topic, name, selector, isNoLocal));
     }
@@ -321,19 +321,19 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
 
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
-        kind.refuse(Kind.QUEUES, "createSharedDurableConsumer");
+        kind.rejectIf(SessionDomain.QUEUES, "createSharedDurableConsumer");
         return consumer(topic, false, () -> pinnedContext().createSharedDurableConsumer(topic, name, selector));
     }
 
     @Override
     public Queue createQueue(String name) throws JMSException {
-        kind.refuse(Kind.TOPICS, "createQueue");
+        kind.rejectIf(SessionDomain.TOPICS, "createQueue");
         return get(() -> context().createQueue(name));
     }
 
     @Override
     public Topic createTopic(String name) throws JMSException {
-        kind.refuse(Kind.QUEUES, "createTopic");
+        kind.rejectIf(SessionDomain.QUEUES, "createTopic");
         return get(() -> context().createTopic(name));
     }
 
@@ -344,7 +344,7 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
 
     @Override
     public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
-        kind.refuse(Kind.TOPICS, "createBrowser");
+        kind.rejectIf(SessionDomain.TOPICS, "createBrowser");
         QueueBrowser browser = get(() -> pinnedContext().createBrowser(queue, selector));
         opened(browser::close);
         return browser;
@@ -352,22 +352,22 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
 
     @Override
     public TemporaryQueue createTemporaryQueue() throws JMSException {
-        kind.refuse(Kind.TOPICS, "createTemporaryQueue");
+        kind.rejectIf(SessionDomain.TOPICS, "createTemporaryQueue");
         TemporaryQueue queue = get(() -> pinnedContext().createTemporaryQueue());
-        keep(queue, queue::delete);
+        registerTemporary(queue, queue::delete);
         return queue;
     }
 
     @Override
     public TemporaryTopic createTemporaryTopic() throws JMSException {
-        kind.refuse(Kind.QUEUES, "createTemporaryTopic");
+        kind.rejectIf(SessionDomain.QUEUES, "createTemporaryTopic");
         TemporaryTopic topic = get(() -> pinnedContext().createTemporaryTopic());
-        keep(topic, topic::delete);
+        registerTemporary(topic, topic::delete);
         return topic;
     }
 
     /** A temporary destination lives as long as the application's connection. */
-    private void keep(Destination temporary, Checked.Action delete) throws JMSException {
+    private void registerTemporary(Destination temporary, JmsExceptionTranslator.Action delete) throws JMSException {
         PhysicalConnection owner = binding.pinned();
         owner.addTemporary(temporary, delete);
         connection.retain(owner);
@@ -375,7 +375,7 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
 
     @Override
     public void unsubscribe(String name) throws JMSException {
-        kind.refuse(Kind.QUEUES, "unsubscribe");
-        Checked.run(() -> context().unsubscribe(name));
+        kind.rejectIf(SessionDomain.QUEUES, "unsubscribe");
+        JmsExceptionTranslator.run(() -> context().unsubscribe(name));
     }
 }

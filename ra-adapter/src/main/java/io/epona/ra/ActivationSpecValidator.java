@@ -1,0 +1,110 @@
+package io.epona.ra;
+
+import static io.epona.ra.config.PropertyValues.CLUSTER;
+import static io.epona.ra.config.PropertyValues.DUPS_OK;
+import static io.epona.ra.config.PropertyValues.DURABLE;
+import static io.epona.ra.config.PropertyValues.QUEUE;
+import static io.epona.ra.config.PropertyValues.TOPIC;
+import static io.epona.ra.config.PropertyValues.contradiction;
+import static io.epona.ra.config.PropertyValues.is;
+import static io.epona.ra.config.PropertyValues.isEmpty;
+
+import io.epona.protocol.SpellingSuggestion;
+import io.epona.ra.inbound.MdbDeclaration;
+import jakarta.resource.spi.InvalidPropertyException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Rejects activation properties that are unknown, have an invalid value, or contradict each other. */
+final class ActivationSpecValidator {
+    private static final Logger LOG = LoggerFactory.getLogger(ActivationSpecValidator.class);
+
+    private ActivationSpecValidator() {}
+
+    static void check(EponaActivationSpec spec) throws InvalidPropertyException {
+        requireOneOf("destinationType", spec.getDestinationType(), QUEUE, TOPIC);
+        requireOneOf("acknowledgeMode", spec.getAcknowledgeMode(), "Auto-acknowledge", DUPS_OK);
+        requireOneOf("subscriptionDurability", spec.getSubscriptionDurability(), DURABLE, "NonDurable");
+        requireOneOf("subscriptionScope", spec.getSubscriptionScope(), CLUSTER, "Instance");
+        if (!isEmpty(spec.ownParameters().url()) && !isEmpty(spec.getConnectionFactoryLookup())) {
+            throw contradiction("url", "connectionFactoryLookup");
+        }
+        requireAtLeast("maxSessions", spec.getMaxSessions(), 1);
+        requireAtLeast("batch", spec.getBatch(), 0);
+        requireAtLeast("maxDeliveries", spec.getMaxDeliveries(), 0);
+        checkSubscription(spec);
+    }
+
+    private static void checkSubscription(EponaActivationSpec spec) throws InvalidPropertyException {
+        if (!spec.needsTopic()) {
+            return;
+        }
+        String property = spec.isDurable() ? "subscriptionDurability=" + DURABLE : "sharedSubscription=true";
+        if (is(spec.getDestinationType(), QUEUE)) {
+            throw contradiction("destinationType=" + QUEUE, property);
+        } else if (isEmpty(spec.getSubscriptionName()) && !is(spec.getSubscriptionScope(), CLUSTER)) {
+            throw new InvalidPropertyException(
+                    "subscription has no name: set subscriptionName, because of " + property);
+        }
+    }
+
+    /** Servers drop the properties that the spec has no setter for, so a typo would otherwise go unnoticed. */
+    static void checkDeclared(MdbDeclaration bean, EponaActivationSpec spec) throws InvalidPropertyException {
+        List<String> known = names();
+        for (String name : bean.properties()) {
+            if (!known.contains(name) && !IgnoredVendorProperties.isIgnored(name) && !isSetIgnoringCase(spec, name)) {
+                throw new InvalidPropertyException("no such activation property: property=" + name + " nearest="
+                        + SpellingSuggestion.closest(name, known.stream()));
+            }
+        }
+        List<String> ignored =
+                bean.properties().stream().filter(IgnoredVendorProperties::isIgnored).toList();
+        if (!ignored.isEmpty()) {
+            LOG.warn(
+                    "activation properties of another provider are ignored: bean={} properties={}",
+                    bean.name(),
+                    ignored);
+        }
+    }
+
+    /** GlassFish also applies {@code DestinationType}, as Open MQ's manual spells it; WildFly drops it. */
+    private static boolean isSetIgnoringCase(EponaActivationSpec spec, String name) throws InvalidPropertyException {
+        try {
+            for (Method getter : EponaActivationSpec.class.getMethods()) {
+                if (getter.getName().equalsIgnoreCase("get" + name) && getter.invoke(spec) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (ReflectiveOperationException e) {
+            throw new InvalidPropertyException("activation property cannot be read: property=" + name, e);
+        }
+    }
+
+    /** Avoids the JDK's introspector, whose cache would keep the adapter's class loader after undeployment. */
+    private static List<String> names() {
+        return Arrays.stream(EponaActivationSpec.class.getMethods())
+                .map(Method::getName)
+                .filter(name -> name.startsWith("set") && !name.equals("setResourceAdapter"))
+                .map(name -> Character.toLowerCase(name.charAt(3)) + name.substring(4))
+                .sorted()
+                .toList();
+    }
+
+    private static void requireOneOf(String property, String value, String... allowed) throws InvalidPropertyException {
+        if (value != null && Arrays.stream(allowed).noneMatch(constant -> is(value, constant))) {
+            throw new InvalidPropertyException("activation property not allowed: property=" + property + " value="
+                    + value + " nearest=" + SpellingSuggestion.closest(value, Arrays.stream(allowed)));
+        }
+    }
+
+    private static void requireAtLeast(String property, Integer value, int min) throws InvalidPropertyException {
+        if (value != null && value < min) {
+            throw new InvalidPropertyException(
+                    "activation property not allowed: property=" + property + " value=" + value + " minimum=" + min);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.epona.ra.inbound;
+
+import io.epona.ra.config.PropertyValues;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageListener;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.UnavailableException;
+import jakarta.resource.spi.endpoint.MessageEndpoint;
+import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import java.lang.reflect.Method;
+import java.util.function.UnaryOperator;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Delivers messages serially to one bean instance, on the client's listener thread for the session. If delivery is
+ * transacted, each message has its own transaction, which the server begins and completes.
+ */
+final class MdbDeliverySession implements MessageListener {
+    static final Method ON_MESSAGE = onMessageMethod();
+
+    private final MessageEndpointFactory endpoints;
+    private final String bean;
+    private final ActivationStopSignal stop;
+    private final DeliveryFailureLog faults;
+    private final Session session;
+    /** Null without a transaction. */
+    private final XAResource resource;
+
+    private MessageEndpoint endpoint;
+
+    private MdbDeliverySession(
+            MessageEndpointFactory endpoints,
+            String bean,
+            ActivationStopSignal stop,
+            DeliveryFailureLog faults,
+            Session session,
+            XAResource resource) {
+        this.endpoints = endpoints;
+        this.bean = bean;
+        this.stop = stop;
+        this.faults = faults;
+        this.session = session;
+        this.resource = resource;
+    }
+
+    private static Method onMessageMethod() {
+        try {
+            return MessageListener.class.getMethod("onMessage", Message.class);
+        } catch (NoSuchMethodException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    static boolean isTransacted(MessageEndpointFactory endpoints) throws ResourceException {
+        try {
+            return endpoints.isDeliveryTransacted(ON_MESSAGE);
+        } catch (NoSuchMethodException e) {
+            throw new ResourceException("bean is not a MessageListener", e);
+        }
+    }
+
+    /**
+     * Starts consuming. Blocks until the broker has accepted the consumer.
+     *
+     * @param resources wraps the session's XA resource for the transaction manager
+     * @throws UnavailableException if the server has no bean instance available
+     */
+    static MdbDeliverySession open(
+            XAConnection connection,
+            MdbDestination source,
+            MessageEndpointFactory endpoints,
+            String bean,
+            ActivationStopSignal stop,
+            DeliveryFailureLog faults,
+            UnaryOperator<XAResource> resources)
+            throws JMSException, ResourceException {
+        boolean isTransacted = isTransacted(endpoints);
+        boolean isDupsOk = PropertyValues.is(source.spec().acknowledgeMode(), PropertyValues.DUPS_OK);
+        Session session = isTransacted
+                ? connection.createXASession()
+                : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
+        XAResource resource = isTransacted ? resources.apply(((XASession) session).getXAResource()) : null;
+        MdbDeliverySession opened = new MdbDeliverySession(endpoints, bean, stop, faults, session, resource);
+        boolean isOpen = false;
+        try {
+            opened.endpoint = endpoints.createEndpoint(resource);
+            source.createConsumer(session, connection.getClientID() != null).setMessageListener(opened);
+            isOpen = true;
+            return opened;
+        } finally {
+            if (!isOpen) {
+                session.close();
+                opened.release();
+            }
+        }
+    }
+
+    /** Releases the bean instance. Call after closing the session, when no further delivery is possible. */
+    void release() {
+        if (endpoint != null) {
+            endpoint.release();
+        }
+    }
+
+    /** Names the thread after the bean during the delivery, for thread dumps and logs. */
+    @Override
+    public void onMessage(Message message) {
+        Thread thread = Thread.currentThread();
+        String former = thread.getName();
+        thread.setName(bean);
+        try {
+            deliver(message);
+        } finally {
+            thread.setName(former);
+        }
+    }
+
+    private void deliver(Message message) {
+        if (resource == null) {
+            deliverWithoutTransaction(message);
+            return;
+        }
+        begin();
+        try {
+            ((MessageListener) endpoint).onMessage(message);
+        } catch (RuntimeException e) {
+            // The server has logged the exception and rolls back, which redelivers the message.
+        } finally {
+            end();
+        }
+    }
+
+    /** Without a transaction, an exception makes the client redeliver. The server has logged the bean's exception. */
+    private void deliverWithoutTransaction(Message message) {
+        try {
+            ((MessageListener) endpoint).onMessage(message);
+        } catch (RuntimeException e) {
+            throw new UndeliveredException("bean failed: cause=" + e.getMessage());
+        }
+    }
+
+    /** Retries until the server begins a transaction: requeuing the message would count as a failed delivery. */
+    private void begin() {
+        while (true) {
+            try {
+                endpoint.beforeDelivery(ON_MESSAGE);
+                return;
+            } catch (NoSuchMethodException | ResourceException | RuntimeException e) {
+                faults.report("server cannot begin a transaction", e);
+            }
+            if (!stop.awaitRetry()) {
+                throw new UndeliveredException("bean is being stopped");
+            }
+            renewEndpoint();
+        }
+    }
+
+    private void renewEndpoint() {
+        try {
+            MessageEndpoint former = endpoint;
+            endpoint = endpoints.createEndpoint(resource);
+            former.release();
+        } catch (UnavailableException | RuntimeException e) {
+            faults.report("server has no instance of the bean", e);
+        }
+    }
+
+    private void end() {
+        try {
+            endpoint.afterDelivery();
+        } catch (ResourceException | RuntimeException e) {
+            faults.report("delivery transaction failed", e);
+        }
+    }
+}

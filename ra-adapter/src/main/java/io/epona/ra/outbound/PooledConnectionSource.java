@@ -1,0 +1,80 @@
+package io.epona.ra.outbound;
+
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ConnectionManager;
+import jakarta.resource.spi.ConnectionRequestInfo;
+import jakarta.resource.spi.ManagedConnectionFactory;
+import jakarta.transaction.Status;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the sessions of one connection factory access to the server's pool and current transaction. Thread-safe. */
+public final class PooledConnectionSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PooledConnectionSource.class);
+
+    private final ManagedConnectionFactory factory;
+    private final ConnectionManager pool;
+    private final Supplier<TransactionSynchronizationRegistry> transactions;
+    private final ReferenceQueue<Object> leaks = new ReferenceQueue<>();
+
+    /** @param transactions supplies null where there is no transaction manager */
+    public PooledConnectionSource(
+            ManagedConnectionFactory factory,
+            ConnectionManager pool,
+            Supplier<TransactionSynchronizationRegistry> transactions) {
+        this.factory = factory;
+        this.pool = pool;
+        this.transactions = transactions;
+    }
+
+    /** Blocks until the pool has a connection, which the server enlists in the calling thread's transaction. */
+    Lease allocate(ConnectionRequestInfo request) throws JMSException {
+        for (Reference<?> leak = leaks.poll(); leak != null; leak = leaks.poll()) {
+            LOG.warn("releasing consumers or temporary destinations of a JMS connection that was never closed");
+            ((PhysicalConnection.Pin) leak).release();
+        }
+        try {
+            return (Lease) pool.allocateConnection(factory, request);
+        } catch (ResourceException e) {
+            throw JmsExceptionTranslator.unwrapped(e);
+        }
+    }
+
+    /** Throws if the broker rejects the user. */
+    public void authenticate(ConnectionRequestInfo request) throws JMSException {
+        allocate(request).release();
+    }
+
+    PhysicalConnection.Pin pin(PhysicalConnection connection, Object owner) {
+        return connection.pin(owner, leaks);
+    }
+
+    /** In a server, local transactions and client acknowledgement are ignored. Outside one they are rejected. */
+    void checkMode(int mode) throws JMSException {
+        if (mode < Session.SESSION_TRANSACTED || mode > Session.DUPS_OK_ACKNOWLEDGE) {
+            throw new JMSException("session mode not allowed: mode=" + mode + " allowed=0..3");
+        } else if (pool instanceof UnpooledConnections
+                && (mode == Session.SESSION_TRANSACTED || mode == Session.CLIENT_ACKNOWLEDGE)) {
+            throw new JMSException("the resource adapter has no local transactions or client acknowledgement: mode="
+                    + mode + " remedy=\"outside a server use io.epona.jms.EponaConnectionFactory\"");
+        }
+    }
+
+    /** Identifies the calling thread's transaction; null if it has none. */
+    Object transactionKey() {
+        TransactionSynchronizationRegistry registry = transactions.get();
+        return registry == null ? null : registry.getTransactionKey();
+    }
+
+    /** The {@link Status} of the calling thread's transaction. */
+    int transactionStatus() {
+        TransactionSynchronizationRegistry registry = transactions.get();
+        return registry == null ? Status.STATUS_NO_TRANSACTION : registry.getTransactionStatus();
+    }
+}

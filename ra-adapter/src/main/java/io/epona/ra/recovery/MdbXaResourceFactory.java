@@ -1,0 +1,54 @@
+package io.epona.ra.recovery;
+
+import io.epona.ra.config.ConnectionParameters;
+import jakarta.resource.spi.ConnectionManager;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Wraps the XA resources of message-driven beans for the transaction manager. In WildFly the wrapper carries the JNDI
+ * name of a connection factory, which recovery needs. Thread-safe.
+ */
+public final class MdbXaResourceFactory {
+    /** Keyed by connection URI. */
+    private final Map<String, ConnectionManager> pools = new ConcurrentHashMap<>();
+
+    /** Registers the pool of a connection factory. Its JNDI name is available once the factory is bound. */
+    public void addPool(ConnectionParameters account, ConnectionManager pool) {
+        pools.put(account.url(), pool);
+    }
+
+    /**
+     * Returns the wrapping function for sessions that connect to the given broker outside the pool.
+     *
+     * @param server the server's class loader
+     */
+    public UnaryOperator<XAResource> wrapperFor(ConnectionParameters account, ClassLoader server) {
+        Class<?> type = WildFlyBridgeClassLoader.namedResource(server);
+        if (type == null) {
+            return MdbXaResource::new;
+        }
+        Supplier<String> name = () -> nameOf(pools.get(account.url()));
+        return resource -> {
+            try {
+                return (XAResource) type.getConstructors()[0].newInstance(resource, name);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("XA resource wrapper cannot be created: class=" + type, e);
+            }
+        };
+    }
+
+    /** The pool's JNDI name, or null. The method is specific to WildFly; the specification has no equivalent. */
+    private static String nameOf(ConnectionManager pool) {
+        try {
+            return pool == null
+                    ? null
+                    : (String) pool.getClass().getMethod("getJndiName").invoke(pool);
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
+    }
+}
